@@ -100,7 +100,7 @@
     -->
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.12.10</nullaway.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
 
     <!-- libraries that docker-java and gRPC would bring in several versions -->
     <guava.version>33.8.0-jre</guava.version>
@@ -154,7 +154,7 @@
     <shade-plugin.version>3.6.2</shade-plugin.version>
     <site-plugin.version>3.21.0</site-plugin.version>
     <source-plugin.version>3.4.0</source-plugin.version>
-    <spotless-plugin.version>3.11.0</spotless-plugin.version>
+    <spotless-plugin.version>3.12.0</spotless-plugin.version>
     <surefire-plugin.version>3.5.6</surefire-plugin.version>
 
     <output.directory>target</output.directory>
@@ -1201,16 +1201,6 @@
         <nullaway.version>0.14.3</nullaway.version>
         <!-- The newer Error Prone has more checks than the one that CI runs on JDK 17, so its warnings only inform. -->
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-      </properties>
-    </profile>
-    <profile>
-      <!-- google-java-format 1.28.0 does not run on these JDKs, and a later version might format differently. -->
-      <id>jdk25</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
   </profiles>

@@ -52,17 +52,16 @@ public class Ports {
         }
       }
     }
-    RESULTS.forEach(
-        (name, values) -> {
-          values.sort(null);
-          System.out.printf(
-              Locale.ROOT,
-              "%-52s %7.1f (%.1f to %.1f)%n",
-              name,
-              values.get(RUNS / 2),
-              values.get(0),
-              values.get(RUNS - 1));
-        });
+    RESULTS.forEach((name, values) -> {
+      values.sort(null);
+      System.out.printf(
+          Locale.ROOT,
+          "%-52s %7.1f (%.1f to %.1f)%n",
+          name,
+          values.get(RUNS / 2),
+          values.get(0),
+          values.get(RUNS - 1));
+    });
   }
 
   private static Swarm start(boolean faults) throws IOException {

@@ -64,10 +64,9 @@ class AvailabilityTest {
         .workers(2)
         .time(time)
         .network(false)
-        .runtime(
-            (node, unused, loop) ->
-                new SimulatedRuntime(
-                    loop, time.newChance(), Map.of("web", slow, "db", SimulatedImage.INSTANT)))
+        .runtime((node, unused, loop) ->
+            new SimulatedRuntime(
+                loop, time.newChance(), Map.of("web", slow, "db", SimulatedImage.INSTANT)))
         .start();
   }
 

@@ -208,14 +208,13 @@ class EmbeddingTest {
     CountDownLatch running = new CountDownLatch(2);
     try (Swarm swarm = start()) {
       AutoCloseable watch =
-          swarm.watch(
-              event -> {
-                if (event instanceof SwarmEvent.TaskChanged moved
-                    && moved.isTransition()
-                    && moved.after().state() == TaskState.RUNNING) {
-                  running.countDown();
-                }
-              });
+          swarm.watch(event -> {
+            if (event instanceof SwarmEvent.TaskChanged moved
+                && moved.isTransition()
+                && moved.after().state() == TaskState.RUNNING) {
+              running.countDown();
+            }
+          });
       swarm.services().create(ServiceSpec.of("web", "web").withReplicas(2));
 
       assertThat(running.await(20, TimeUnit.SECONDS)).isTrue();
@@ -391,12 +390,11 @@ class EmbeddingTest {
             .time(time)
             .managers(1)
             .workers(10)
-            .runtime(
-                (node, t, loop) ->
-                    new SimulatedRuntime(
-                        loop,
-                        t.newChance(),
-                        Map.of("web", SimulatedImage.exits(Duration.ofHours(1), 1))))
+            .runtime((node, t, loop) ->
+                new SimulatedRuntime(
+                    loop,
+                    t.newChance(),
+                    Map.of("web", SimulatedImage.exits(Duration.ofHours(1), 1))))
             .start()) {
       swarm.services().create(ServiceSpec.of("web", "web").withReplicas(20));
       swarm.services().awaitConverged("web", Duration.ofMinutes(1));

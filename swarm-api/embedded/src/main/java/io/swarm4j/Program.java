@@ -133,13 +133,12 @@ public final class Program {
     ContainerSpec.of(image); // This call only validates the image name.
     return ProgramImages.standIn(ImageNames.normalized(image))
         .map(Program::new)
-        .orElseThrow(
-            () ->
-                new NotFoundException(
-                    "no stand-in knows the image "
-                        + image
-                        + "; add the dependency io.swarm4j:swarm-images, and name an image that it"
-                        + " supports, such as postgres"));
+        .orElseThrow(() ->
+            new NotFoundException(
+                "no stand-in knows the image "
+                    + image
+                    + "; add the dependency io.swarm4j:swarm-images, and name an image that it"
+                    + " supports, such as postgres"));
   }
 
   /**

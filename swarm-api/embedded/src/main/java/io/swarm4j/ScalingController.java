@@ -284,10 +284,9 @@ final class ScalingController implements Controller {
      * Integer#MAX_VALUE}, which prevents scaling down.
      */
     synchronized int peakReplicas(Instant now, int replicas, Policy policy) {
-      peaks.removeIf(
-          peak ->
-              peak.replicas() <= replicas
-                  || Duration.between(peak.at(), now).compareTo(policy.calm()) > 0);
+      peaks.removeIf(peak ->
+          peak.replicas() <= replicas
+              || Duration.between(peak.at(), now).compareTo(policy.calm()) > 0);
       peaks.add(new Wanted(now, replicas));
       boolean observed = Duration.between(observedSince, now).compareTo(policy.calm()) >= 0;
       return observed ? peaks.element().replicas() : Integer.MAX_VALUE;

@@ -502,10 +502,9 @@ public final class Swarm implements AutoCloseable {
         .nodes()
         .auditReport(limit)
         .map(engine::forUsers)
-        .orElseGet(
-            () ->
-                CompletableFuture.completedFuture(
-                    new AuditReport(List.of(audit().part(name())), List.of())));
+        .orElseGet(() ->
+            CompletableFuture.completedFuture(
+                new AuditReport(List.of(audit().part(name())), List.of())));
   }
 
   /**
@@ -555,13 +554,12 @@ public final class Swarm implements AutoCloseable {
         .requireOperator("faults")
         .nodes()
         .faults()
-        .orElseThrow(
-            () ->
-                new ConflictException(
-                    "swarm "
-                        + name()
-                        + " has no faults switched on; start it with Swarm.builder().faults(true),"
-                        + " or use the FaultScript of a simulated swarm"));
+        .orElseThrow(() ->
+            new ConflictException(
+                "swarm "
+                    + name()
+                    + " has no faults switched on; start it with Swarm.builder().faults(true),"
+                    + " or use the FaultScript of a simulated swarm"));
   }
 
   /** {@return the swarm's source of time, threads and randomness} */
@@ -770,13 +768,12 @@ public final class Swarm implements AutoCloseable {
     engine
         .network()
         .nameServers()
-        .forEach(
-            (id, address) -> {
-              Network network = view.network(id);
-              if (network != null) {
-                byName.put(network.name(), address);
-              }
-            });
+        .forEach((id, address) -> {
+          Network network = view.network(id);
+          if (network != null) {
+            byName.put(network.name(), address);
+          }
+        });
     return byName;
   }
 

@@ -320,16 +320,13 @@ class AdmissionTest {
   void theLinksOfTheManualMarkTenantsAndKeepCommandsForSupport() {
     Swarm.Builder builder =
         Swarm.builder()
-            .admission(
-                request ->
-                    request.change(
-                        ServiceSpec.class, spec -> spec.withEnv("TENANT", request.scope())))
-            .admission(
-                request -> {
-                  if (request.kind().equals("exec") && !request.caller().equals("support")) {
-                    request.refuse("only support may run commands");
-                  }
-                })
+            .admission(request ->
+                request.change(ServiceSpec.class, spec -> spec.withEnv("TENANT", request.scope())))
+            .admission(request -> {
+              if (request.kind().equals("exec") && !request.caller().equals("support")) {
+                request.refuse("only support may run commands");
+              }
+            })
             .admission(Admission.restricted().exceptDefaultScope());
 
     try (Swarm swarm = builder.network(false).start()) {

@@ -469,11 +469,10 @@ class BadInputTest {
 
     assertThat(refused.faults())
         .singleElement()
-        .satisfies(
-            fault -> {
-              assertThat(fault.code()).isEqualTo(Fault.Code.CONTRADICTION);
-              assertThat(fault.value()).isEqualTo("web -> api -> web");
-            });
+        .satisfies(fault -> {
+          assertThat(fault.code()).isEqualTo(Fault.Code.CONTRADICTION);
+          assertThat(fault.value()).isEqualTo("web -> api -> web");
+        });
   }
 
   @Test

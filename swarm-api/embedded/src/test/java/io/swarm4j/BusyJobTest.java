@@ -52,13 +52,12 @@ class BusyJobTest {
 
   /** Makes the leader start a run before the first write, and do more before the second. */
   private void beforeSecondWrite(Consumer<Transaction> change) {
-    swarm.beforeEachWrite(
-        tx -> {
-          startRun(tx);
-          if (swarm.sends() == 2) {
-            change.accept(tx);
-          }
-        });
+    swarm.beforeEachWrite(tx -> {
+      startRun(tx);
+      if (swarm.sends() == 2) {
+        change.accept(tx);
+      }
+    });
   }
 
   private Service job() {
@@ -120,11 +119,10 @@ class BusyJobTest {
 
   @Test
   void aCancellationKeepsTheOutcomeOfARunThatHasEndedMeanwhile() {
-    beforeSecondWrite(
-        tx -> {
-          Service job = tx.serviceNamed("work");
-          JobWrites.end(tx, job, job.job().run(2), JobRun.State.COMPLETED, "done");
-        });
+    beforeSecondWrite(tx -> {
+      Service job = tx.serviceNamed("work");
+      JobWrites.end(tx, job, job.job().run(2), JobRun.State.COMPLETED, "done");
+    });
     swarm.leader.jobs().run("work", Map.of());
     swarm.catchUp();
 
@@ -133,11 +131,10 @@ class BusyJobTest {
 
   @Test
   void aCancellationStopsATaskThatTheRunHasGotMeanwhile() {
-    beforeSecondWrite(
-        tx -> {
-          Service job = tx.serviceNamed("work");
-          ServiceWrites.update(tx, job, job.spec().withMode(new ServiceMode.ReplicatedJob(2, 2)));
-        });
+    beforeSecondWrite(tx -> {
+      Service job = tx.serviceNamed("work");
+      ServiceWrites.update(tx, job, job.spec().withMode(new ServiceMode.ReplicatedJob(2, 2)));
+    });
 
     swarm.follower.jobs().cancel("work", 1);
 

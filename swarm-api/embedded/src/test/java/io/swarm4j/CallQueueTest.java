@@ -36,12 +36,11 @@ class CallQueueTest {
   private final LaggingFollower managers =
       new LaggingFollower(
           time,
-          List.of(
-              request -> {
-                if (request.parameters().containsValue("mallory")) {
-                  request.refuse("mallory may not run it");
-                }
-              }));
+          List.of(request -> {
+            if (request.parameters().containsValue("mallory")) {
+              request.refuse("mallory may not run it");
+            }
+          }));
   private final Swarm leader = managers.leader;
   private final Swarm follower = managers.follower;
 
@@ -92,12 +91,11 @@ class CallQueueTest {
     managers.catchUp();
     time.advance(MOMENT);
     assertThat(calls)
-        .allSatisfy(
-            call ->
-                assertThat(call)
-                    .failsWithin(Duration.ZERO)
-                    .withThrowableThat()
-                    .withMessageContaining("cancelled on request"));
+        .allSatisfy(call ->
+            assertThat(call)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining("cancelled on request"));
   }
 
   @Test
@@ -142,16 +140,13 @@ class CallQueueTest {
   @Test
   void aWaitingCallLearnsThatItsJobWasRemoved() {
     // A call waits for a missing job while some node may still declare it.
-    managers.write(
-        tx ->
-            tx.nodes()
-                .forEach(
-                    node ->
-                        tx.put(
-                            node.withDescription(
-                                node.description()
-                                    .withImages(
-                                        new NodeDescription.Images(List.of("work"), false))))));
+    managers.write(tx ->
+        tx.nodes()
+            .forEach(node ->
+                tx.put(
+                    node.withDescription(
+                        node.description()
+                            .withImages(new NodeDescription.Images(List.of("work"), false))))));
     var call = call(leader, "a", LONG);
 
     leader.services().remove("work");
@@ -255,13 +250,12 @@ class CallQueueTest {
   @Test
   void hooksJudgeEachEnqueuedRequest() {
     for (Swarm swarm : List.of(leader, follower)) {
-      assertThatThrownBy(
-              () ->
-                  swarm.transact(
-                      "both",
-                      tx ->
-                          List.of("a", "mallory")
-                              .forEach(who -> tx.enqueue("work", Map.of("who", who)))))
+      assertThatThrownBy(() ->
+              swarm.transact(
+                  "both",
+                  tx ->
+                      List.of("a", "mallory")
+                          .forEach(who -> tx.enqueue("work", Map.of("who", who)))))
           .hasMessageContaining("mallory may not run it");
     }
     assertThat(leader.jobs().queues()).isEmpty();

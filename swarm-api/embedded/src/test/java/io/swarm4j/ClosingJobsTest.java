@@ -43,11 +43,10 @@ class ClosingJobsTest {
       }
       if (end.name().contains("BEFORE")) {
         // The task's exit waits for this resource, and thus reaches the agent during the close.
-        task.own(
-            () -> {
-              mayClose.countDown();
-              closing.await();
-            });
+        task.own(() -> {
+          mayClose.countDown();
+          closing.await();
+        });
       } else {
         mayClose.countDown();
         task.awaitStop();

@@ -154,21 +154,20 @@ class ClosingTest {
       swarm
           .services()
           .createAsync(ServiceSpec.of("db", "careful"))
-          .thenAccept(
-              made -> {
-                swarm.services().scale("db", 2);
-                scaled.complete(swarm.services().get("db").spec().mode().hashCode());
-                if (Thread.currentThread() == caller) {
-                  // The stage was already complete, so the callback runs on the test's thread and
-                  // must not block.
-                  return;
-                }
-                try {
-                  end.await();
-                } catch (InterruptedException stop) {
-                  Thread.currentThread().interrupt();
-                }
-              });
+          .thenAccept(made -> {
+            swarm.services().scale("db", 2);
+            scaled.complete(swarm.services().get("db").spec().mode().hashCode());
+            if (Thread.currentThread() == caller) {
+              // The stage was already complete, so the callback runs on the test's thread and
+              // must not block.
+              return;
+            }
+            try {
+              end.await();
+            } catch (InterruptedException stop) {
+              Thread.currentThread().interrupt();
+            }
+          });
 
       scaled.get(10, TimeUnit.SECONDS);
       swarm

@@ -75,16 +75,15 @@ class CommonMistakesTest {
               Map.entry("volumes: ['data:/data']", "add 'volumes: {data: }'"),
               Map.entry("user: '${PATH:?}'", "pass System.getenv()"),
               Map.entry("container_name: api", "container_name: dropped: "))
-          .forEach(
-              (keys, remedy) -> {
-                String text = "services: {api: {image: app, " + keys + "}}";
-                assertSays(
-                    remedy,
-                    () ->
-                        sim.swarm()
-                            .stacks()
-                            .deploy(ComposeFile.read("shop.yml", text, ComposeOptions.of("shop"))));
-              });
+          .forEach((keys, remedy) -> {
+            String text = "services: {api: {image: app, " + keys + "}}";
+            assertSays(
+                remedy,
+                () ->
+                    sim.swarm()
+                        .stacks()
+                        .deploy(ComposeFile.read("shop.yml", text, ComposeOptions.of("shop"))));
+          });
       assertSays("write shop_api", () -> sim.swarm().services().get("api"));
     }
   }
@@ -112,15 +111,14 @@ class CommonMistakesTest {
                   throw new NoSuchFileException("/run/secrets/password");
                 })
             .start()) {
-      remedies.forEach(
-          (image, remedy) -> {
-            swarm.services().create(ServiceSpec.of(image, image));
-            assertThat(
-                    swarm.await(
-                        view -> swarm.services().explain(image).toString().contains(remedy), LIMIT))
-                .as(image)
-                .isTrue();
-          });
+      remedies.forEach((image, remedy) -> {
+        swarm.services().create(ServiceSpec.of(image, image));
+        assertThat(
+                swarm.await(
+                    view -> swarm.services().explain(image).toString().contains(remedy), LIMIT))
+            .as(image)
+            .isTrue();
+      });
     }
   }
 }

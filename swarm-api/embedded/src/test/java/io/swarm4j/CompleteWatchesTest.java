@@ -130,16 +130,14 @@ class CompleteWatchesTest {
     AtomicInteger events = new AtomicInteger();
     AtomicInteger commits = new AtomicInteger();
     atLeader.put("a", "1");
-    atLeader.watch(
-        (name, value) -> {
-          report(name, value);
-          raise(failure);
-        });
-    managers.leader.watch(
-        event -> {
-          events.incrementAndGet();
-          raise(failure);
-        });
+    atLeader.watch((name, value) -> {
+      report(name, value);
+      raise(failure);
+    });
+    managers.leader.watch(event -> {
+      events.incrementAndGet();
+      raise(failure);
+    });
     managers.leader.watch(
         managers.leader.view().revision(),
         change -> true,

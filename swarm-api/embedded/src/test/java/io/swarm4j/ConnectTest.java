@@ -110,15 +110,14 @@ class ConnectTest {
 
     try (Socket socket = swarm.services().connect("web", PORT)) {
       CompletableFuture<Void> writing =
-          CompletableFuture.runAsync(
-              () -> {
-                try {
-                  socket.getOutputStream().write(sent);
-                  socket.shutdownOutput();
-                } catch (IOException broken) {
-                  throw new UncheckedIOException(broken);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            try {
+              socket.getOutputStream().write(sent);
+              socket.shutdownOutput();
+            } catch (IOException broken) {
+              throw new UncheckedIOException(broken);
+            }
+          });
       assertThat(socket.getInputStream().readAllBytes()).isEqualTo(sent);
       writing.join();
     }

@@ -31,9 +31,8 @@ class CopiesBudgetTest {
       Swarm.builder()
           .time(time)
           .network(false)
-          .runtime(
-              (node, unused, loop) ->
-                  new SimulatedRuntime(loop, time.newChance(), Map.of("web:1", SLOW_TO_STOP)))
+          .runtime((node, unused, loop) ->
+              new SimulatedRuntime(loop, time.newChance(), Map.of("web:1", SLOW_TO_STOP)))
           .start();
   private final Swarm acme =
       root.scopes()

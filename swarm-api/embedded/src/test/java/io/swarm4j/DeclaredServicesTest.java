@@ -298,12 +298,8 @@ class DeclaredServicesTest {
           task.id(), id -> sim.cluster().view().specOf(task).task().container().image());
     }
     Set<String> running = new HashSet<>();
-    MEMBERS.forEach(
-        member ->
-            sim.cluster()
-                .runtime(member)
-                .runningTasks()
-                .forEach(id -> running.add(images.get(id))));
+    MEMBERS.forEach(member ->
+        sim.cluster().runtime(member).runningTasks().forEach(id -> running.add(images.get(id))));
     assertThat(running).hasSizeLessThanOrEqualTo(1);
     return running;
   }

@@ -64,12 +64,11 @@ class DoctorTest {
 
     assertThat(swarm.doctor().check())
         .singleElement()
-        .satisfies(
-            found -> {
-              assertThat(found.isHealthy()).as("%s", found).isTrue();
-              assertThat(found.place()).isEqualTo("patient");
-              assertThat(found.applied()).isEqualTo(found.intended()).isPositive();
-            });
+        .satisfies(found -> {
+          assertThat(found.isHealthy()).as("%s", found).isTrue();
+          assertThat(found.place()).isEqualTo("patient");
+          assertThat(found.applied()).isEqualTo(found.intended()).isPositive();
+        });
   }
 
   @Test
@@ -89,14 +88,11 @@ class DoctorTest {
           .as("what others hold cannot be repaired while they hold %s", foreign)
           .isEqualTo(swarm.doctor().check().get(0).differences())
           .singleElement()
-          .satisfies(
-              one -> {
-                assertThat(one.place()).contains(node + ":" + PORT, "published");
-                assertThat(one.intended())
-                    .startsWith("open and forwarding to")
-                    .contains(":" + PORT);
-                assertThat(one.actual()).isEmpty();
-              });
+          .satisfies(one -> {
+            assertThat(one.place()).contains(node + ":" + PORT, "published");
+            assertThat(one.intended()).startsWith("open and forwarding to").contains(":" + PORT);
+            assertThat(one.actual()).isEmpty();
+          });
       assertThat(swarm.services().health("web").ports())
           .isEqualTo(swarm.portProblems())
           .singleElement()

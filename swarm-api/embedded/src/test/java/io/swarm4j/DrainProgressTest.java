@@ -45,13 +45,12 @@ class DrainProgressTest {
     assertThat(progress.until()).isEqualTo(progress.since().plus(TIMEOUT));
     assertThat(progress.remaining())
         .singleElement()
-        .satisfies(
-            task -> {
-              assertThat(task.name()).startsWith("slow.");
-              assertThat(task.stage()).isEqualTo(Stage.MOVING);
-              assertThat(task.to()).isIn("m1", "w2");
-              assertThat(task.text()).isEqualTo("its successor is preparing");
-            });
+        .satisfies(task -> {
+          assertThat(task.name()).startsWith("slow.");
+          assertThat(task.stage()).isEqualTo(Stage.MOVING);
+          assertThat(task.to()).isIn("m1", "w2");
+          assertThat(task.text()).isEqualTo("its successor is preparing");
+        });
 
     assertThat(nodes.awaitDrained("w1", TIMEOUT)).isTrue();
     assertThat(progress("w1")).hasToString("w1: 2 of 2 tasks have left");
@@ -199,12 +198,10 @@ class DrainProgressTest {
         .extracting(LeavingTask::stage)
         .containsExactlyInAnyOrder(Stage.MOVING, Stage.WAITING);
     assertThat(progress("w1").remaining())
-        .anyMatch(
-            task ->
-                task.text()
-                    .endsWith(
-                        "has to leave w1 first"
-                            + " (would help: a higher swarm4j.moves.parallelism)"));
+        .anyMatch(task ->
+            task.text()
+                .endsWith(
+                    "has to leave w1 first" + " (would help: a higher swarm4j.moves.parallelism)"));
   }
 
   @Test

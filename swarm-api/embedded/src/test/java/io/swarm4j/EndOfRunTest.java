@@ -83,12 +83,11 @@ class EndOfRunTest {
     CompletableFuture<List<Boolean>> own = new CompletableFuture<>();
 
     time.newThreads("shop")
-        .newThread(
-            () ->
-                own.complete(
-                    List.of(
-                        RealThread.isCurrentOf(time, "shop"),
-                        RealThread.isCurrentOf(new AdjustableTime(), "shop"))))
+        .newThread(() ->
+            own.complete(
+                List.of(
+                    RealThread.isCurrentOf(time, "shop"),
+                    RealThread.isCurrentOf(new AdjustableTime(), "shop"))))
         .start();
 
     assertThat(own.get()).containsExactly(true, false);

@@ -57,11 +57,10 @@ class EventWatchersTest {
   @Test
   void aWatcherThatThrowsStillGetsTheOtherEventsOfThatCommit() throws Exception {
     try (AutoCloseable watch =
-        swarm.watch(
-            event -> {
-              note(event);
-              throw new IllegalStateException("an unknown kind");
-            })) {
+        swarm.watch(event -> {
+          note(event);
+          throw new IllegalStateException("an unknown kind");
+        })) {
       swarm.transact(
           "request-1",
           tx -> {

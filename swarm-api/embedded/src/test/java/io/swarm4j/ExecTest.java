@@ -43,11 +43,10 @@ class ExecTest {
           .name("exec")
           .workers(1)
           .network(false)
-          .access(
-              access ->
-                  access.actor().equals("mallory")
-                      ? Optional.of("mallory is not an operator")
-                      : Optional.empty())
+          .access(access ->
+              access.actor().equals("mallory")
+                  ? Optional.of("mallory is not an operator")
+                  : Optional.empty())
           .image(
               "server",
               task -> {
@@ -95,12 +94,11 @@ class ExecTest {
         .services()
         .create(
             ServiceSpec.of("web", "server")
-                .with(
-                    spec ->
-                        spec.task(
-                            spec.task()
-                                .withPlacement(
-                                    io.swarm4j.model.Placement.constrained("node.role==worker")))));
+                .with(spec ->
+                    spec.task(
+                        spec.task()
+                            .withPlacement(
+                                io.swarm4j.model.Placement.constrained("node.role==worker")))));
     assertThat(swarm.services().await("web", LIMIT).isConverged()).isTrue();
     task = swarm.services().tasks("web").get(0);
   }

@@ -50,10 +50,9 @@ class ExplainingManyTest {
       loaded.set(0);
 
       assertThat(view.services())
-          .allSatisfy(
-              service ->
-                  assertThat(swarm.services().explain(service, view).toString())
-                      .contains("node.labels.a"));
+          .allSatisfy(service ->
+              assertThat(swarm.services().explain(service, view).toString())
+                  .contains("node.labels.a"));
       assertThat(view.tasks()).noneMatch(task -> swarm.tasks().explain(task, view).isPlaceable());
 
       assertThat(loaded).hasValue(SERVICES);

@@ -39,19 +39,12 @@ class FailedStartsTest {
   enum Call {
     APPLY((swarm, spec) -> swarm.services().apply(spec)),
     DECLARE((swarm, spec) -> swarm.stacks().declare("shop", spec)),
-    DEPLOY(
-        (swarm, spec) ->
-            swarm
-                .stacks()
-                .deploy(
-                    new Stack(
-                        "shop",
-                        List.of(spec),
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        List.of())));
+    DEPLOY((swarm, spec) ->
+        swarm
+            .stacks()
+            .deploy(
+                new Stack(
+                    "shop", List.of(spec), List.of(), List.of(), List.of(), List.of(), List.of())));
 
     @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
     final BiConsumer<Swarm, ServiceSpec> applies;

@@ -96,9 +96,8 @@ class FailedUpdatesTest extends Payroll {
     services.create(
         spec.withTask(spec.task().withRestart(never))
             .withUpdate(
-                policy(
-                    it ->
-                        it.order(UpdateOrder.START_FIRST).failureAction(FailureAction.ROLLBACK))));
+                policy(it ->
+                    it.order(UpdateOrder.START_FIRST).failureAction(FailureAction.ROLLBACK))));
     sim.converged("pay");
     sim.pass(A_MOMENT);
     sim.behave("typo", SimulatedImage.builder().prepareFailure(1).build());

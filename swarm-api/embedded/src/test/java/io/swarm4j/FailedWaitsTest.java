@@ -92,12 +92,11 @@ class FailedWaitsTest {
   private static Swarm crashingSwarm() {
     return Swarm.builder()
         .time(new VirtualTime(1))
-        .runtime(
-            (node, time, loop) -> {
-              SimulatedRuntime runtime = SimulatedRuntime.instant(loop, time.newChance());
-              runtime.failStarts(1);
-              return runtime;
-            })
+        .runtime((node, time, loop) -> {
+          SimulatedRuntime runtime = SimulatedRuntime.instant(loop, time.newChance());
+          runtime.failStarts(1);
+          return runtime;
+        })
         .start();
   }
 

@@ -183,10 +183,9 @@ class HealthOfServicesTest {
     change(spec -> probes(spec, new Probes(null, EVERY_5_S, null)));
     sim.converged("calc");
     sim.behave("calc:2", SimulatedImage.builder().unhealthyAfter(Duration.ZERO).build());
-    change(
-        spec ->
-            spec.withUpdate(UpdatePolicy.builder().progressDeadline(LONG).build())
-                .withTask(spec.task().withContainer(spec.task().container().withImage("calc:2"))));
+    change(spec ->
+        spec.withUpdate(UpdatePolicy.builder().progressDeadline(LONG).build())
+            .withTask(spec.task().withContainer(spec.task().container().withImage("calc:2"))));
 
     sim.pass(Duration.ofSeconds(59));
     assertThat(services.health("calc").ready()).isEqualTo(2);

@@ -479,10 +479,9 @@ class HeldReleasesTest {
             "canaryShare requires canaries", web(UpdatePolicy.DEFAULT.withCanaryShare(5)),
             "set the fields of UpdatePolicy",
                 web.withLabels(Map.of("swarm4j.update.canaries", "1")));
-    refused.forEach(
-        (words, spec) ->
-            assertThatThrownBy(() -> services.create(spec))
-                .isInstanceOf(InvalidSpecException.class)
-                .hasMessageContaining(words));
+    refused.forEach((words, spec) ->
+        assertThatThrownBy(() -> services.create(spec))
+            .isInstanceOf(InvalidSpecException.class)
+            .hasMessageContaining(words));
   }
 }

@@ -29,12 +29,11 @@ class InjectedKillsTest {
       swarm.services().create(ServiceSpec.of("cache", "cache").withRestart(policy));
       List<Reason> reasons = new CopyOnWriteArrayList<>();
       var unused =
-          swarm.watch(
-              event -> {
-                if (event instanceof SwarmEvent.TaskChanged change && change.after() != null) {
-                  reasons.add(change.after().status().reason());
-                }
-              });
+          swarm.watch(event -> {
+            if (event instanceof SwarmEvent.TaskChanged change && change.after() != null) {
+              reasons.add(change.after().status().reason());
+            }
+          });
 
       for (int kill = 0; kill <= attempts; kill++) {
         assertThat(swarm.services().await("cache", LIMIT, Duration.ZERO).isConverged()).isTrue();

@@ -320,11 +320,9 @@ class JobQueueTest {
         .hasMessageContaining("9999");
     assertThatThrownBy(() -> jobs.enqueue("work", who("a"), null, ""))
         .hasMessageContaining("1 to 255");
-    assertThatThrownBy(
-            () ->
-                swarm.transact(
-                    "half",
-                    tx -> List.of("work", "wrok").forEach(job -> tx.enqueue(job, who("a")))))
+    assertThatThrownBy(() ->
+            swarm.transact(
+                "half", tx -> List.of("work", "wrok").forEach(job -> tx.enqueue(job, who("a")))))
         .isInstanceOf(NotFoundException.class);
     assertThat(jobs.queues()).isEmpty();
   }
@@ -359,15 +357,13 @@ class JobQueueTest {
     Jobs tenant = swarm.scopes().open("acme").jobs();
     List<String> ids = new ArrayList<>();
 
-    assertThatThrownBy(
-            () ->
-                IntStream.range(0, 9)
-                    .forEach(
-                        number ->
-                            ids.add(
-                                tenant
-                                    .enqueue("work", who("x".repeat(4000)), in(600), "k" + number)
-                                    .orElseThrow())))
+    assertThatThrownBy(() ->
+            IntStream.range(0, 9)
+                .forEach(number ->
+                    ids.add(
+                        tenant
+                            .enqueue("work", who("x".repeat(4000)), in(600), "k" + number)
+                            .orElseThrow())))
         .isInstanceOf(QuotaExceededException.class);
     assertThat(ids).hasSize(4);
     tenant.rescheduleRequest("work", "k0", in(0));
@@ -471,12 +467,10 @@ class JobQueueTest {
             JOB.withTask(JOB.task().withContainer(container))
                 .withJob(POLICY.withConcurrentRuns(10)));
 
-    assertThatThrownBy(
-            () ->
-                IntStream.range(0, 10)
-                    .forEach(
-                        number ->
-                            tenant.jobs().enqueue("work", who("x".repeat(4000)), in(600), null)))
+    assertThatThrownBy(() ->
+            IntStream.range(0, 10)
+                .forEach(
+                    number -> tenant.jobs().enqueue("work", who("x".repeat(4000)), in(600), null)))
         .isInstanceOf(QuotaExceededException.class);
     assertThat(tenant.jobs().queues()).extracting(JobQueue::waiting).containsExactly(2);
   }

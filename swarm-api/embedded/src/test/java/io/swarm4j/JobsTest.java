@@ -110,12 +110,11 @@ class JobsTest {
     try (Swarm swarm =
         Swarm.builder()
             .time(time)
-            .runtime(
-                (node, unused, loop) ->
-                    new SimulatedRuntime(
-                        loop,
-                        time.newChance(),
-                        Map.of("batch", SimulatedImage.exits(Duration.ofSeconds(1), 0))))
+            .runtime((node, unused, loop) ->
+                new SimulatedRuntime(
+                    loop,
+                    time.newChance(),
+                    Map.of("batch", SimulatedImage.exits(Duration.ofSeconds(1), 0))))
             .start()) {
       swarm.services().create(job(1, 1, scheduled(cron).withKeepRuns(100)));
       time.advance(Duration.ofDays(1));
@@ -183,15 +182,14 @@ class JobsTest {
           .services()
           .create(
               ServiceSpec.of("report", "report")
-                  .with(
-                      spec ->
-                          spec.mode(new ServiceMode.ReplicatedJob(1, 1))
-                              .job(
-                                  JobPolicy.builder()
-                                      .onRequest(true)
-                                      .required(Set.of("DAY"))
-                                      .parameters(Map.of("FORMAT", "pdf"))
-                                      .build())));
+                  .with(spec ->
+                      spec.mode(new ServiceMode.ReplicatedJob(1, 1))
+                          .job(
+                              JobPolicy.builder()
+                                  .onRequest(true)
+                                  .required(Set.of("DAY"))
+                                  .parameters(Map.of("FORMAT", "pdf"))
+                                  .build())));
       assertThatThrownBy(() -> swarm.jobs().run("report", Map.of("MONTH", "May")))
           .isInstanceOfSatisfying(
               InvalidSpecException.class,

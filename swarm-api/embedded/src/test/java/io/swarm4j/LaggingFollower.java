@@ -128,11 +128,10 @@ public final class LaggingFollower implements AutoCloseable {
     following.manager().open();
     leading.manager().open();
     leaderHost.join(leads);
-    write(
-        tx -> {
-          tx.put(new Cluster(leaderHost.ids().cluster(), Meta.NEW, ClusterSpec.DEFAULT));
-          engine.bootstrap(tx, leaderHost.ids());
-        });
+    write(tx -> {
+      tx.put(new Cluster(leaderHost.ids().cluster(), Meta.NEW, ClusterSpec.DEFAULT));
+      engine.bootstrap(tx, leaderHost.ids());
+    });
     addNode("m1", NodeRole.MANAGER);
     addNode("w1", NodeRole.WORKER);
     // A follower's first request passes the read barrier, so no test could make it lag.
@@ -211,11 +210,10 @@ public final class LaggingFollower implements AutoCloseable {
         leading
             .manager()
             .control()
-            .submit(
-                tx -> {
-                  rival.accept(tx);
-                  return true;
-                });
+            .submit(tx -> {
+              rival.accept(tx);
+              return true;
+            });
       }
       CompletionStage<LeaderLink.Outcome> outcome =
           leaderHost
@@ -224,14 +222,13 @@ public final class LaggingFollower implements AutoCloseable {
       if (answered) {
         outcome
             .thenCompose(given -> deliver().thenApply(done -> given))
-            .whenComplete(
-                (given, failure) -> {
-                  if (failure == null) {
-                    answer.complete(given);
-                  } else {
-                    answer.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((given, failure) -> {
+              if (failure == null) {
+                answer.complete(given);
+              } else {
+                answer.completeExceptionally(failure);
+              }
+            });
       }
     }
     if (!answered) {
@@ -370,12 +367,11 @@ public final class LaggingFollower implements AutoCloseable {
    */
   public void forgetRecentWrites() {
     leaderHost.join(
-        leaderHost.submit(
-            tx -> {
-              // The leader remembers fewer request numbers than this.
-              LongStream.range(0, 10_000).forEach(((StoreTransaction) tx)::carries);
-              return tx.put(tx.cluster());
-            }));
+        leaderHost.submit(tx -> {
+          // The leader remembers fewer request numbers than this.
+          LongStream.range(0, 10_000).forEach(((StoreTransaction) tx)::carries);
+          return tx.put(tx.cluster());
+        }));
   }
 
   private CompletionStage<Void> deliver() {
@@ -398,28 +394,21 @@ public final class LaggingFollower implements AutoCloseable {
   /** Commits a transaction on the leader, for changes that the API cannot make. */
   public void write(Consumer<Transaction> change) {
     leaderHost.join(
-        leaderHost.submit(
-            tx -> {
-              change.accept(tx);
-              return true;
-            }));
+        leaderHost.submit(tx -> {
+          change.accept(tx);
+          return true;
+        }));
   }
 
   public void addNode(String name, NodeRole role) {
     Node.ManagerStatus status = new Node.ManagerStatus(true, true, "127.0.0.1");
     NodeDescription described =
         NodeDescription.UNKNOWN.withHostname(name).withFeatureLevel(FeatureLevel.LATEST);
-    write(
-        tx ->
-            tx.put(
-                AgentAssembly.newNode(
-                        leaderHost.ids().node(),
-                        name,
-                        NodeSpec.of(role),
-                        "127.0.0.1",
-                        tx.now(),
-                        status)
-                    .withDescription(described)));
+    write(tx ->
+        tx.put(
+            AgentAssembly.newNode(
+                    leaderHost.ids().node(), name, NodeSpec.of(role), "127.0.0.1", tx.now(), status)
+                .withDescription(described)));
   }
 
   /** Returns and clears the names of the callers whose writes have been committed. */

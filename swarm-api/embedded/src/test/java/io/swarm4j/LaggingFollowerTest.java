@@ -331,16 +331,15 @@ class LaggingFollowerTest {
     Runnable volume =
         () -> {
           Node home = leader.nodes().get("w1");
-          managers.write(
-              tx ->
-                  tx.put(
-                      new Volume(
-                          VolumeId.of("data", home.id()),
-                          Meta.NEW,
-                          "data",
-                          home.id(),
-                          "w1",
-                          List.of())));
+          managers.write(tx ->
+              tx.put(
+                  new Volume(
+                      VolumeId.of("data", home.id()),
+                      Meta.NEW,
+                      "data",
+                      home.id(),
+                      "w1",
+                      List.of())));
         };
     row("SwarmVolumes.delete", volume, s -> s.volumes().delete("data"), volume);
     row("SwarmVolumes.release", volume, s -> s.volumes().release("data"), volume);
@@ -358,17 +357,14 @@ class LaggingFollowerTest {
     Payload declared = Declaration.encode(WorkerSpecs.job("job", List.of()));
     Runnable declare =
         () ->
-            managers.write(
-                tx ->
-                    tx.nodes()
-                        .forEach(
-                            node ->
-                                tx.put(
-                                    node.withDescription(
-                                        node.description()
-                                            .withDeclared(List.of(declared))
-                                            .withImages(
-                                                new NodeDescription.Images(List.of(), false))))));
+            managers.write(tx ->
+                tx.nodes()
+                    .forEach(node ->
+                        tx.put(
+                            node.withDescription(
+                                node.description()
+                                    .withDeclared(List.of(declared))
+                                    .withImages(new NodeDescription.Images(List.of(), false))))));
     Runnable pause = () -> leader.workers().pause("job");
     Runnable start = () -> leader.workers().start("job", Map.of());
     Runnable cancel = () -> leader.workers().cancel("job", lastRun());
@@ -426,14 +422,13 @@ class LaggingFollowerTest {
       run(row.undo());
       Set<StoreObject> undone = stored();
 
-      run(
-          () ->
-              fresh.follower.as(
-                  "ann",
-                  () -> {
-                    row.call().accept(fresh.follower);
-                    return true;
-                  }));
+      run(() ->
+          fresh.follower.as(
+              "ann",
+              () -> {
+                row.call().accept(fresh.follower);
+                return true;
+              }));
 
       assertThat(managers.takeAuthors()).as(row.method()).isNotEmpty().containsOnly("ann");
       assertThat(stored()).as(row.method()).isNotEqualTo(undone);
@@ -471,16 +466,14 @@ class LaggingFollowerTest {
   @TestFactory
   Stream<DynamicTest> aLaggingFollowerGivesTheSameResultAsTheLeader() {
     return rows.stream()
-        .flatMap(
-            row ->
-                Stream.of(false, true)
-                    .map(
-                        undone ->
-                            DynamicTest.dynamicTest(
-                                row.method() + (undone ? " after its undoing" : " repeated"),
-                                () ->
-                                    assertThat(result(row, undone, true))
-                                        .isEqualTo(result(row, undone, false)))));
+        .flatMap(row ->
+            Stream.of(false, true)
+                .map(undone ->
+                    DynamicTest.dynamicTest(
+                        row.method() + (undone ? " after its undoing" : " repeated"),
+                        () ->
+                            assertThat(result(row, undone, true))
+                                .isEqualTo(result(row, undone, false)))));
   }
 
   /** Makes a call after changes that the follower has not seen, and describes what came of it. */
@@ -520,11 +513,10 @@ class LaggingFollowerTest {
   private Set<StoreObject> stored() {
     Set<StoreObject> all = new HashSet<>();
     leader.view().objects().forEach(all::add);
-    all.removeIf(
-        object ->
-            object instanceof StoredRecord record
-                && record.isReserved()
-                && !RequestTable.isRequest(record));
+    all.removeIf(object ->
+        object instanceof StoredRecord record
+            && record.isReserved()
+            && !RequestTable.isRequest(record));
     return all;
   }
 
@@ -533,17 +525,15 @@ class LaggingFollowerTest {
     Set<String> decided = new TreeSet<>();
     Set<String> methods = new TreeSet<>();
     rows.forEach(row -> decided.add(row.method()));
-    STORE_NOTHING.forEach(
-        (type, names) -> {
-          Stream.of(names.split(" "))
-              .forEach(name -> decided.add(type.getSimpleName() + "." + name));
-          for (Method method : type.getMethods()) {
-            if (!Modifier.isStatic(method.getModifiers())
-                && method.getDeclaringClass() != Object.class) {
-              methods.add(type.getSimpleName() + "." + method.getName().replaceAll("Async$", ""));
-            }
-          }
-        });
+    STORE_NOTHING.forEach((type, names) -> {
+      Stream.of(names.split(" ")).forEach(name -> decided.add(type.getSimpleName() + "." + name));
+      for (Method method : type.getMethods()) {
+        if (!Modifier.isStatic(method.getModifiers())
+            && method.getDeclaringClass() != Object.class) {
+          methods.add(type.getSimpleName() + "." + method.getName().replaceAll("Async$", ""));
+        }
+      }
+    });
 
     assertThat(methods).containsExactlyElementsOf(decided);
   }

@@ -131,11 +131,10 @@ class LingeringTasksTest {
   void aFencedSlotGetsNoSuccessorWhileAThreadLives(boolean global) {
     Map<String, Task> old = new LinkedHashMap<>();
     operations(global)
-        .forEach(
-            (name, operation) -> {
-              old.put(name, first(fenced(name, global)));
-              operation.accept(old.get(name));
-            });
+        .forEach((name, operation) -> {
+          old.put(name, first(fenced(name, global)));
+          operation.accept(old.get(name));
+        });
 
     assertHeldUntilTheThreadsEnd(old);
   }
@@ -153,15 +152,14 @@ class LingeringTasksTest {
   }
 
   private void assertHeldUntilTheThreadsEnd(Map<String, Task> old) {
-    old.forEach(
-        (name, task) -> {
-          awaitTask(task, now -> now.status().isStopping());
-          assertThat(swarm.view().task(task.id()).status().err())
-              .contains("thread \"swarm-", "acquireUninterruptibly");
-          assertThat(services.tasks(name)).as(name).noneMatch(each -> each.status().isReady());
-          assertThat(services.explain(name).toString()).as(name).contains("acquireUninterruptibly");
-          assertThat(swarm.tasks().explain(task.id().toString()).toString()).contains("thread");
-        });
+    old.forEach((name, task) -> {
+      awaitTask(task, now -> now.status().isStopping());
+      assertThat(swarm.view().task(task.id()).status().err())
+          .contains("thread \"swarm-", "acquireUninterruptibly");
+      assertThat(services.tasks(name)).as(name).noneMatch(each -> each.status().isReady());
+      assertThat(services.explain(name).toString()).as(name).contains("acquireUninterruptibly");
+      assertThat(swarm.tasks().explain(task.id().toString()).toString()).contains("thread");
+    });
     answer.release(old.size());
     old.keySet()
         .forEach(name -> assertThat(services.await(name, LONG).isConverged()).as(name).isTrue());
@@ -215,8 +213,7 @@ class LingeringTasksTest {
     assertThat(inside).containsOnly("stuck");
     assertThat(logged.list)
         .map(ILoggingEvent::getFormattedMessage)
-        .anySatisfy(
-            line ->
-                assertThat(line).contains("left behind", "w1-stuck.1", "acquireUninterruptibly"));
+        .anySatisfy(line ->
+            assertThat(line).contains("left behind", "w1-stuck.1", "acquireUninterruptibly"));
   }
 }

@@ -179,13 +179,12 @@ class LogsTest {
         .services()
         .create(
             ServiceSpec.of("mysql", "broken")
-                .with(
-                    spec ->
-                        spec.task(
-                            spec.task()
-                                .withRestart(
-                                    RestartPolicy.DEFAULT.withCondition(
-                                        RestartPolicy.RestartCondition.NONE)))));
+                .with(spec ->
+                    spec.task(
+                        spec.task()
+                            .withRestart(
+                                RestartPolicy.DEFAULT.withCondition(
+                                    RestartPolicy.RestartCondition.NONE)))));
     assertThat(
             swarm.await(
                 view -> view.tasks().stream().anyMatch(t -> t.state() == TaskState.FAILED), LIMIT))
@@ -268,11 +267,9 @@ class LogsTest {
         .services()
         .create(
             ServiceSpec.of("nowhere", "greeter")
-                .with(
-                    spec ->
-                        spec.task(
-                            spec.task()
-                                .withPlacement(Placement.constrained("node.hostname==w9")))));
+                .with(spec ->
+                    spec.task(
+                        spec.task().withPlacement(Placement.constrained("node.hostname==w9")))));
     assertThat(swarm.await(view -> view.taskCount() == 1, LIMIT)).isTrue();
 
     try (Logs logs = swarm.services().logs("nowhere", LogQuery.ALL)) {
@@ -316,13 +313,12 @@ class LogsTest {
     logs.next();
     CountDownLatch ended = new CountDownLatch(1);
     Thread reader =
-        new Thread(
-            () -> {
-              while (logs.hasNext()) {
-                logs.next();
-              }
-              ended.countDown();
-            });
+        new Thread(() -> {
+          while (logs.hasNext()) {
+            logs.next();
+          }
+          ended.countDown();
+        });
     reader.start();
 
     swarm.close();

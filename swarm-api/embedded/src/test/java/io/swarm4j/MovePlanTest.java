@@ -79,11 +79,10 @@ class MovePlanTest {
     MovePlan away = nodes.plan("w1", spec -> spec.withLabels(Map.of()));
     assertThat(away.services())
         .singleElement()
-        .satisfies(
-            web -> {
-              assertThat(web.moves()).hasSize(2).allMatch(move -> move.to().equals("w2"));
-              assertThat(web.fewestRunning()).isEqualTo(3);
-            });
+        .satisfies(web -> {
+          assertThat(web.moves()).hasSize(2).allMatch(move -> move.to().equals("w2"));
+          assertThat(web.fewestRunning()).isEqualTo(3);
+        });
     assertThat(away.waiting()).isEmpty();
 
     nodes.apply(away);
@@ -135,12 +134,11 @@ class MovePlanTest {
     assertThat(plan.remark()).isEqualTo("one task cannot leave and would be stopped after 5 min");
     assertThat(plan.waiting())
         .singleElement()
-        .satisfies(
-            task ->
-                assertThat(task.text())
-                    .isEqualTo(
-                        "web does not allow any task to be missing"
-                            + " (would help: label swarm4j.moves.max-missing=1)"));
+        .satisfies(task ->
+            assertThat(task.text())
+                .isEqualTo(
+                    "web does not allow any task to be missing"
+                        + " (would help: label swarm4j.moves.max-missing=1)"));
     assertThat(plan.duration()).isBetween(TIMEOUT, TIMEOUT.plusSeconds(5));
     assertThat(plan.services().get(0).fewestRunning()).isEqualTo(2);
   }

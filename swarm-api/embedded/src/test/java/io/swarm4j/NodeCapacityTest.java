@@ -155,23 +155,20 @@ class NodeCapacityTest {
                 + " com.docker.stack.namespace=shop is 5 tasks, and its other services have 0")
         .hasMessageContaining("3 CPUs")
         .hasMessageContaining("6 GiB of memory");
-    assertThatThrownBy(
-            () ->
-                services.create(
-                    ServiceSpec.of("api", "api")
-                        .withLabels(shop)
-                        .withReplicas(3)
-                        .withEndpoint(
-                            EndpointSpec.publish(
-                                PortSpec.ingress(80, 80), PortSpec.ingress(81, 81)))))
+    assertThatThrownBy(() ->
+            services.create(
+                ServiceSpec.of("api", "api")
+                    .withLabels(shop)
+                    .withReplicas(3)
+                    .withEndpoint(
+                        EndpointSpec.publish(PortSpec.ingress(80, 80), PortSpec.ingress(81, 81)))))
         .hasMessageContaining("'3 tasks' is invalid (expected: at most 2 tasks")
         .hasMessageContaining("'2 ports' is invalid (expected: at most 1 port:");
     services.create(ServiceSpec.of("api", "api").withLabels(shop).withReplicas(2));
     services.create(ServiceSpec.of("free", "free").withReplicas(9));
-    assertThatThrownBy(
-            () ->
-                services.create(
-                    ServiceSpec.of("b", "b").withLabels(Map.of("team", "blue")).withReplicas(3)))
+    assertThatThrownBy(() ->
+            services.create(
+                ServiceSpec.of("b", "b").withLabels(Map.of("team", "blue")).withReplicas(3)))
         .hasMessageContaining("team=blue");
   }
 

@@ -136,12 +136,11 @@ class OrderedTransactionsTest {
   private List<String> removalsOf(Records<String> records) {
     List<String> removed = new ArrayList<>();
     var unused =
-        records.watch(
-            (name, value) -> {
-              if (value.isEmpty()) {
-                removed.add(name);
-              }
-            });
+        records.watch((name, value) -> {
+          if (value.isEmpty()) {
+            removed.add(name);
+          }
+        });
     time.advance(WHILE);
     return removed;
   }
@@ -216,13 +215,12 @@ class OrderedTransactionsTest {
         });
     StoredRecord unowned = StoredRecord.of("", "note", "part", Payload.of("1"));
     int retry = cluster.sends() + 2;
-    cluster.beforeEachWrite(
-        tx -> {
-          if (cluster.sends() == retry) {
-            tx.delete(unowned.id());
-            tx.put(unowned);
-          }
-        });
+    cluster.beforeEachWrite(tx -> {
+      if (cluster.sends() == retry) {
+        tx.delete(unowned.id());
+        tx.put(unowned);
+      }
+    });
 
     CompletableFuture<Long> call = put("part", 2);
     time.advance(WHILE);

@@ -308,22 +308,20 @@ class OutcomesTest {
         .asString()
         .startsWith("web: 2 of 2 running; nothing is left to do (since 2026-01-01T00:00:0");
     assertThat(services.explain("web"))
-        .satisfies(
-            account -> {
-              assertThat(account.standing()).isEqualTo(Standing.REACHED);
-              assertThat(account.since()).isBeforeOrEqualTo(sim.swarm().time().now());
-            });
+        .satisfies(account -> {
+          assertThat(account.standing()).isEqualTo(Standing.REACHED);
+          assertThat(account.since()).isBeforeOrEqualTo(sim.swarm().time().now());
+        });
     ServiceSpec spec = ServiceSpec.of("late", "web");
     services.create(
         spec.withTask(spec.task().withPlacement(Placement.constrained("node.labels.x==y"))));
     sim.pass(ofSeconds(1));
     assertThat(services.explain("late").problems())
         .singleElement()
-        .satisfies(
-            problem -> {
-              assertThat(problem.name()).isEqualTo("late.1");
-              assertThat(problem.state()).isEqualTo(TaskState.PENDING);
-            });
+        .satisfies(problem -> {
+          assertThat(problem.name()).isEqualTo("late.1");
+          assertThat(problem.state()).isEqualTo(TaskState.PENDING);
+        });
   }
 
   @Test

@@ -64,10 +64,9 @@ class PriorityTest {
     assertThat(sim.running("batch")).hasSize(5);
     assertThat(ended("batch"))
         .singleElement()
-        .satisfies(
-            task ->
-                assertThat(task.status().err())
-                    .isEqualTo("made room for web.1, which has priority 10 over 0"));
+        .satisfies(task ->
+            assertThat(task.status().err())
+                .isEqualTo("made room for web.1, which has priority 10 over 0"));
     assertThat(ended("batch").get(0).status().marks()).containsExactly(TaskStatus.Mark.PREEMPTED);
   }
 

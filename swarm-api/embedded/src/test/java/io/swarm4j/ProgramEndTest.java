@@ -25,11 +25,10 @@ class ProgramEndTest {
   void awaitClosedReturnsAfterCloseAndAfterDetach(boolean detaches) throws Exception {
     try (Swarm swarm = Swarm.builder().dataDirectory(data).closeOnExit().start()) {
       FutureTask<Swarm> wait =
-          new FutureTask<>(
-              () -> {
-                swarm.awaitClosed();
-                return Swarm.builder().dataDirectory(data).start();
-              });
+          new FutureTask<>(() -> {
+            swarm.awaitClosed();
+            return Swarm.builder().dataDirectory(data).start();
+          });
       new Thread(wait).start();
 
       (detaches ? (Runnable) swarm::detach : (Runnable) swarm::close).run();

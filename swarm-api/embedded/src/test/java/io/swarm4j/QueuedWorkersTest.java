@@ -103,10 +103,9 @@ class QueuedWorkersTest {
   @MethodSource("errors")
   void everyKindOfErrorIsLoggedWithItsCause(Error error) {
     try (Swarm swarm =
-        start(
-            call -> {
-              throw error;
-            })) {
+        start(call -> {
+          throw error;
+        })) {
       swarm.jobs().enqueue("work", Map.of());
       awaitFailedRequest(swarm);
 
@@ -118,12 +117,11 @@ class QueuedWorkersTest {
   void theFailureOfAStoppedRunIsLogged() throws InterruptedException {
     CountDownLatch begun = new CountDownLatch(1);
     try (Swarm swarm =
-        start(
-            call -> {
-              begun.countDown();
-              call.awaitEnd();
-              throw new IOException("the upload is incomplete");
-            })) {
+        start(call -> {
+          begun.countDown();
+          call.awaitEnd();
+          throw new IOException("the upload is incomplete");
+        })) {
       swarm.jobs().enqueue("work", Map.of());
       begun.await();
       swarm.jobs().cancel("work", 1);
@@ -178,11 +176,10 @@ class QueuedWorkersTest {
   @Test
   void anExitIsNotLoggedAsAnError() {
     try (Swarm swarm =
-        start(
-            call -> {
-              call.task().exit(0);
-              return "";
-            })) {
+        start(call -> {
+          call.task().exit(0);
+          return "";
+        })) {
       swarm.jobs().call("work", Map.of(), LIMIT);
 
       assertThat(log).doesNotContain("has failed", "was stopped");

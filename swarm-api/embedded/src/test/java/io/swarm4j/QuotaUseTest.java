@@ -65,11 +65,10 @@ class QuotaUseTest {
             () -> deploy(swarm, "deploy: {replicas: 4}"));
 
     assertThat(requests)
-        .allSatisfy(
-            request ->
-                assertThatThrownBy(request::run)
-                    .isInstanceOf(QuotaExceededException.class)
-                    .isInstanceOf(InvalidSpecException.class));
+        .allSatisfy(request ->
+            assertThatThrownBy(request::run)
+                .isInstanceOf(QuotaExceededException.class)
+                .isInstanceOf(InvalidSpecException.class));
   }
 
   @Test
@@ -87,9 +86,8 @@ class QuotaUseTest {
                         WEB.withLabel(Quota.NAMESPACE, "shop").withReplicas(4).withSecret("no")));
 
     assertThat(requests)
-        .allSatisfy(
-            request ->
-                assertThatThrownBy(request::run).isExactlyInstanceOf(InvalidSpecException.class));
+        .allSatisfy(request ->
+            assertThatThrownBy(request::run).isExactlyInstanceOf(InvalidSpecException.class));
   }
 
   @Test

@@ -62,9 +62,8 @@ class ReappliedSpecTest {
         (name, tx) ->
             tx.get(apps, name)
                 .map(text -> text.split(" ", -1))
-                .ifPresent(
-                    words ->
-                        tx.apply(spec(words[0], Integer.parseInt(words[1]))).ownedBy(apps, name)));
+                .ifPresent(words ->
+                    tx.apply(spec(words[0], Integer.parseInt(words[1]))).ownedBy(apps, name)));
   }
 
   @AfterEach

@@ -77,7 +77,8 @@ class RebalanceTest {
             w1 runs 2 tasks instead of 3
             w2 runs 2 tasks instead of 3
             w3 runs 2 tasks instead of 0
-            web: at least 5 of 6 keep running; web.5 moves from w1 to w3; web.6 moves from w2 to w3""");
+            web: at least 5 of 6 keep running; web.5 moves from w1 to w3; web.6 moves from w2 to w3\
+            """);
     sim.services().update("web", spec -> spec.withReplicas(9));
     sim.converged("web");
     assertThatThrownBy(() -> sim.swarm.rebalance().apply(plan))

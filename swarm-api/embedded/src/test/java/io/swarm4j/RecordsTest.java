@@ -92,16 +92,15 @@ class RecordsTest {
     List<String> seen = new ArrayList<>();
     Records<String> large = swarm.records("large", TEXT);
     String value = "x".repeat(65_536);
-    apps.watch(
-        (name, now) -> {
-          seen.add(name + "=" + now.orElse("gone"));
-          if (name.equals("slow")) {
-            apps.put("shop", "missed");
-            apps.remove("wiki");
-            IntStream.range(0, 1_100).forEach(i -> large.put("filler", value));
-            apps.put("shop", "2");
-          }
-        });
+    apps.watch((name, now) -> {
+      seen.add(name + "=" + now.orElse("gone"));
+      if (name.equals("slow")) {
+        apps.put("shop", "missed");
+        apps.remove("wiki");
+        IntStream.range(0, 1_100).forEach(i -> large.put("filler", value));
+        apps.put("shop", "2");
+      }
+    });
 
     apps.put("slow", "1");
     sim.pass(Duration.ofSeconds(1));
@@ -168,14 +167,13 @@ class RecordsTest {
 
     Throwable reading = catchThrowable(() -> numbers.get("shop"));
     Throwable writing =
-        catchThrowable(
-            () ->
-                swarm.transact(
-                    "r1",
-                    tx -> {
-                      tx.put(apps, "wiki", "1");
-                      tx.put(numbers, "shop", -1);
-                    }));
+        catchThrowable(() ->
+            swarm.transact(
+                "r1",
+                tx -> {
+                  tx.put(apps, "wiki", "1");
+                  tx.put(numbers, "shop", -1);
+                }));
 
     assertThat(reading).hasMessageContainingAll("app shop", "NumberFormatException", "decode");
     StringWriter trace = new StringWriter();

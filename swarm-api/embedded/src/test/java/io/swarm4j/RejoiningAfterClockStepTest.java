@@ -65,26 +65,19 @@ class RejoiningAfterClockStepTest {
 
   private void addNamesake() {
     cluster.join(
-        cluster.submit(
-            tx ->
-                tx.put(
-                    AgentAssembly.newNode(
-                        namesake,
-                        "w1",
-                        NodeSpec.of(NodeRole.WORKER),
-                        "10.254.9.9",
-                        tx.now(),
-                        null))));
+        cluster.submit(tx ->
+            tx.put(
+                AgentAssembly.newNode(
+                    namesake, "w1", NodeSpec.of(NodeRole.WORKER), "10.254.9.9", tx.now(), null))));
   }
 
   private NodeId homeAfterLoss() {
     cluster.halt("w1");
     sim.pass(ofMinutes(2));
     return cluster.join(
-        cluster.submit(
-            tx -> {
-              UnrecordedVolumes.report(tx, namesake, List.of(new Volumes.Held(null, "data")));
-              return tx.volumes().get(0).home();
-            }));
+        cluster.submit(tx -> {
+          UnrecordedVolumes.report(tx, namesake, List.of(new Volumes.Held(null, "data")));
+          return tx.volumes().get(0).home();
+        }));
   }
 }

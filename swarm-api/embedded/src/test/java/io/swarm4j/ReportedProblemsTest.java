@@ -70,16 +70,15 @@ class ReportedProblemsTest {
                 () ->
                     swarm.scopes().create("acme", ScopeQuota.NONE).stacks().deploy("tenant", file));
 
-    ways.forEach(
-        (name, way) -> {
-          int before = log.warnings().size();
-          List<String> returned = way.get().warnings();
-          assertThat(returned).hasSize(2).first().asString().contains("deploy.replicas");
-          assertThat(log.warnings().subList(before, log.warnings().size()))
-              .as(name)
-              .zipSatisfy(
-                  returned, (line, warning) -> assertThat(line).endsWith(name + ": " + warning));
-        });
+    ways.forEach((name, way) -> {
+      int before = log.warnings().size();
+      List<String> returned = way.get().warnings();
+      assertThat(returned).hasSize(2).first().asString().contains("deploy.replicas");
+      assertThat(log.warnings().subList(before, log.warnings().size()))
+          .as(name)
+          .zipSatisfy(
+              returned, (line, warning) -> assertThat(line).endsWith(name + ": " + warning));
+    });
   }
 
   @Test

@@ -345,12 +345,11 @@ class RestrictedTest {
   void preexistingServiceMayShrinkOrConformButNotGrowRunOrRollBack() {
     AtomicBoolean enforced = new AtomicBoolean();
     Swarm acme =
-        scope(
-            request -> {
-              if (enforced.get()) {
-                Admission.restricted().review(request);
-              }
-            });
+        scope(request -> {
+          if (enforced.get()) {
+            Admission.restricted().review(request);
+          }
+        });
     acme.services().create(BINDS.withReplicas(2));
     acme.services()
         .create(

@@ -48,9 +48,8 @@ class ReturningVolumesTest {
           .time(time)
           .workers(2)
           .network(false)
-          .runtime(
-              (node, unused, loop) ->
-                  withDisk(node.name(), SimulatedRuntime.instant(loop, time.newChance())))
+          .runtime((node, unused, loop) ->
+              withDisk(node.name(), SimulatedRuntime.instant(loop, time.newChance())))
           .start();
   private final Swarm acme = root.scopes().create("acme", ScopeQuota.NONE);
 

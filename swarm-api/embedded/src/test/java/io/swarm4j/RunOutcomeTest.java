@@ -101,14 +101,13 @@ class RunOutcomeTest {
       // The retry of a schedule arrives while the code is still running.
       CompletableFuture<JobRun> retry = new CompletableFuture<>();
       Thread operator =
-          new Thread(
-              () -> {
-                try {
-                  retry.complete(workers.retry("work", 1));
-                } catch (ConflictException refused) {
-                  retry.completeExceptionally(refused);
-                }
-              });
+          new Thread(() -> {
+            try {
+              retry.complete(workers.retry("work", 1));
+            } catch (ConflictException refused) {
+              retry.completeExceptionally(refused);
+            }
+          });
       if (kind.equals("scheduled")) {
         operator.start();
         while (operator.isAlive() && operator.getState() == Thread.State.RUNNABLE) {

@@ -36,9 +36,8 @@ class ScopeDataTest {
           .time(time)
           .workers(2)
           .network(false)
-          .runtime(
-              (node, unused, loop) ->
-                  noting(node.name(), SimulatedRuntime.instant(loop, time.newChance())))
+          .runtime((node, unused, loop) ->
+              noting(node.name(), SimulatedRuntime.instant(loop, time.newChance())))
           .start();
   private final Swarm acme = root.scopes().create("acme", ScopeQuota.NONE);
 

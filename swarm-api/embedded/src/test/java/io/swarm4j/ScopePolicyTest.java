@@ -34,9 +34,8 @@ class ScopePolicyTest {
           .time(time)
           .workers(2)
           .network(false)
-          .runtime(
-              (node, unused, loop) ->
-                  listeningOn8443(SimulatedRuntime.instant(loop, time.newChance())))
+          .runtime((node, unused, loop) ->
+              listeningOn8443(SimulatedRuntime.instant(loop, time.newChance())))
           .admission(Admission.restricted().exceptDefaultScope().onAnyRuntime())
           .start();
   private final Swarm acme = root.scopes().create("acme", ScopeQuota.NONE);
@@ -167,10 +166,9 @@ class ScopePolicyTest {
             () -> acme.configs().create(ConfigSpec.of("c", "x".repeat(60_000))),
             () -> acme.secrets().create(SecretSpec.of("s", "x".repeat(60_000))),
             () -> acme.records("note", Records.Codec.TEXT).put("n", "x".repeat(60_000)));
-    growing.forEach(
-        each ->
-            assertThatThrownBy(each::run)
-                .hasMessageContainingAll("stored-bytes", "budget of scope acme"));
+    growing.forEach(each ->
+        assertThatThrownBy(each::run)
+            .hasMessageContainingAll("stored-bytes", "budget of scope acme"));
 
     acme.services().scale("web", 0);
     acme.services().remove("web");

@@ -148,10 +148,9 @@ class ScopeWalkTest {
 
   private static boolean isOfObject(Method method) {
     return Stream.of(Object.class.getMethods())
-        .anyMatch(
-            own ->
-                own.getName().equals(method.getName())
-                    && Arrays.equals(own.getParameterTypes(), method.getParameterTypes()));
+        .anyMatch(own ->
+            own.getName().equals(method.getName())
+                && Arrays.equals(own.getParameterTypes(), method.getParameterTypes()));
   }
 
   private Object partOf(Method method, Object owner) {

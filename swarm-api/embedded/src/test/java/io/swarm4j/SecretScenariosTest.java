@@ -173,15 +173,15 @@ class SecretScenariosTest {
 
   private static String aliased(String source) {
     return """
-        services:
-          mysql:
-            image: mysql
-            environment: {MYSQL_ROOT_PASSWORD_FILE: /run/secrets/root_pass}
-            secrets: [{source: %s, target: root_pass}]
-        secrets:
-          root_pass_v1: {external: true, name: mysql_root_pass_v1}
-          root_pass_v2: {external: true, name: mysql_root_pass_v2}
-        """
+    services:
+      mysql:
+        image: mysql
+        environment: {MYSQL_ROOT_PASSWORD_FILE: /run/secrets/root_pass}
+        secrets: [{source: %s, target: root_pass}]
+    secrets:
+      root_pass_v1: {external: true, name: mysql_root_pass_v1}
+      root_pass_v2: {external: true, name: mysql_root_pass_v2}
+    """
         .formatted(source);
   }
 

@@ -271,11 +271,8 @@ class SecretsTest {
             () -> using("web", SecretReference.of("pass"), granted("b", "/run/secrets/pass", null)))
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContaining("each value once");
-    assertThatThrownBy(
-            () ->
-                swarm
-                    .secrets()
-                    .create(new SecretSpec("t", Map.of(), Payload.of("{{.Nope}}"), true)))
+    assertThatThrownBy(() ->
+            swarm.secrets().create(new SecretSpec("t", Map.of(), Payload.of("{{.Nope}}"), true)))
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContaining("SecretSpec.data");
   }
@@ -507,12 +504,11 @@ class SecretsTest {
                       .secrets()
                       .create(new SecretSpec("t", Map.of(), Payload.of("{{" + clear), true)))) {
         assertThatThrownBy(failing::run)
-            .satisfies(
-                thrown -> {
-                  StringWriter trace = new StringWriter();
-                  thrown.printStackTrace(new PrintWriter(trace));
-                  seen.append(trace);
-                });
+            .satisfies(thrown -> {
+              StringWriter trace = new StringWriter();
+              thrown.printStackTrace(new PrintWriter(trace));
+              seen.append(trace);
+            });
       }
       seen.append(swarm.secrets().list());
       swarm.view().secrets().forEach(seen::append);

@@ -53,24 +53,20 @@ class ServicesTest {
   void aServiceIsItsDefinitionAndIsInspectedAsStored() {
     ServiceSpec spec =
         ServiceSpec.of("web", "nginx")
-            .with(
-                it ->
-                    it.task(
-                            it.task()
-                                .with(
-                                    task ->
-                                        task.container(
-                                            task.container()
-                                                .with(
-                                                    container ->
-                                                        container
-                                                            .command(List.of("serve"))
-                                                            .workingDir("/srv")
-                                                            .env(Map.of("A", "1"))
-                                                            .mounts(
-                                                                List.of(Mount.bind("/a", "/b")))))))
-                        .endpoint(EndpointSpec.publish(PortSpec.ingress(8080, 80)))
-                        .mode(new ServiceMode.Replicated(2)));
+            .with(it ->
+                it.task(
+                        it.task()
+                            .with(task ->
+                                task.container(
+                                    task.container()
+                                        .with(container ->
+                                            container
+                                                .command(List.of("serve"))
+                                                .workingDir("/srv")
+                                                .env(Map.of("A", "1"))
+                                                .mounts(List.of(Mount.bind("/a", "/b")))))))
+                    .endpoint(EndpointSpec.publish(PortSpec.ingress(8080, 80)))
+                    .mode(new ServiceMode.Replicated(2)));
     services.create(spec);
 
     assertThat(services.get("web").spec()).isEqualTo(spec);

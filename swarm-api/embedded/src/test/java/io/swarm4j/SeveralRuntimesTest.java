@@ -25,9 +25,8 @@ class SeveralRuntimesTest {
         .name(name)
         .network(false)
         .image("orders", JvmTask::awaitStop)
-        .addRuntime(
-            (node, time, loop) ->
-                JvmRuntime.builder(time).images(second).threadPrefix("swarm-" + name).build());
+        .addRuntime((node, time, loop) ->
+            JvmRuntime.builder(time).images(second).threadPrefix("swarm-" + name).build());
   }
 
   @Test
@@ -65,10 +64,9 @@ class SeveralRuntimesTest {
   void aRuntimeThatCannotStartLeavesNoOtherRunning() {
     Swarm.Builder builder =
         twoRuntimes("unfit")
-            .addRuntime(
-                (node, time, loop) -> {
-                  throw new UnavailableException("no engine");
-                });
+            .addRuntime((node, time, loop) -> {
+              throw new UnavailableException("no engine");
+            });
 
     assertThatThrownBy(builder::start).hasMessageContaining("no engine");
     assertThat(Thread.getAllStackTraces().keySet())

@@ -81,16 +81,13 @@ class SharedHeapTest {
           Swarm swarm = cluster.follower;
           Records<String> notes = swarm.records("notes", Records.Codec.TEXT);
           cluster.holdWrites();
-          offer(
-              name ->
-                  switch (kind) {
-                    case "configs" -> swarm.configs().createAsync(ConfigSpec.of(name, value()));
-                    case "services" ->
-                        swarm
-                            .services()
-                            .createAsync(ServiceSpec.of(name, "web").withEnv("A", value()));
-                    default -> swarm.transactAsync(name, tx -> tx.put(notes, name, value()));
-                  });
+          offer(name ->
+              switch (kind) {
+                case "configs" -> swarm.configs().createAsync(ConfigSpec.of(name, value()));
+                case "services" ->
+                    swarm.services().createAsync(ServiceSpec.of(name, "web").withEnv("A", value()));
+                default -> swarm.transactAsync(name, tx -> tx.put(notes, name, value()));
+              });
           cluster.catchUp();
           cluster.heal();
 

@@ -49,14 +49,13 @@ class ShortPrefixTest {
     String prefix = id.toString().substring(0, 3);
     assertThat(read.apply(prefix).id()).isEqualTo(id);
     new TreeMap<>(changes)
-        .forEach(
-            (name, change) ->
-                rows.add(
-                    dynamicTest(
-                        kind + "." + name,
-                        () ->
-                            assertThatThrownBy(() -> change.accept(prefix))
-                                .isInstanceOf(NotFoundException.class))));
+        .forEach((name, change) ->
+            rows.add(
+                dynamicTest(
+                    kind + "." + name,
+                    () ->
+                        assertThatThrownBy(() -> change.accept(prefix))
+                            .isInstanceOf(NotFoundException.class))));
   }
 
   @TestFactory

@@ -31,12 +31,11 @@ final class SimSwarm implements AutoCloseable {
             .workers(workers)
             .time(time)
             .network(false)
-            .runtime(
-                (node, unused, loop) -> {
-                  SimulatedRuntime runtime = SimulatedRuntime.instant(loop, time.newChance());
-                  runtimes.put(node.name(), runtime);
-                  return runtime;
-                })
+            .runtime((node, unused, loop) -> {
+              SimulatedRuntime runtime = SimulatedRuntime.instant(loop, time.newChance());
+              runtimes.put(node.name(), runtime);
+              return runtime;
+            })
             .start();
   }
 

@@ -153,11 +153,10 @@ class SimulatedSwarmTest {
     deploy(1);
     Task task = sim.running("web").get(0);
     sim.cluster()
-        .submit(
-            tx -> {
-              Task other = tx.tasks().get(0);
-              return tx.put(other.withSlot(new io.swarm4j.model.SlotKey.Numbered(77)));
-            });
+        .submit(tx -> {
+          Task other = tx.tasks().get(0);
+          return tx.put(other.withSlot(new io.swarm4j.model.SlotKey.Numbered(77)));
+        });
 
     assertThat(
             org.assertj.core.api.Assertions.catchThrowable(() -> sim.pass(Duration.ofSeconds(5))))

@@ -209,18 +209,18 @@ class SingleWriterTest {
         .stacks()
         .deployText(
             """
-        services:
-          db:
-            image: db
-            volumes: ["/mnt/share:/data"]
-            depends_on: {seed: {condition: service_completed_successfully}}
-            deploy:
-              labels: {swarm4j.storage.single-writer: /data}
-          seed:
-            image: job
-            volumes: ["/mnt/share:/data"]
-            deploy: {mode: replicated-job}
-        """,
+            services:
+              db:
+                image: db
+                volumes: ["/mnt/share:/data"]
+                depends_on: {seed: {condition: service_completed_successfully}}
+                deploy:
+                  labels: {swarm4j.storage.single-writer: /data}
+              seed:
+                image: job
+                volumes: ["/mnt/share:/data"]
+                deploy: {mode: replicated-job}
+            """,
             ComposeOptions.of("shop"));
     settle();
 
@@ -404,12 +404,11 @@ class SingleWriterTest {
   private void describeWorkerAtLevel(int level) {
     SimulatedCluster cluster = sim.cluster();
     cluster.join(
-        cluster.submit(
-            tx -> {
-              Node worker = tx.node(cluster.node("w1"));
-              tx.put(worker.withDescription(worker.description().withFeatureLevel(level)));
-              return tx.put(tx.cluster().withFeatureLevel(7));
-            }));
+        cluster.submit(tx -> {
+          Node worker = tx.node(cluster.node("w1"));
+          tx.put(worker.withDescription(worker.description().withFeatureLevel(level)));
+          return tx.put(tx.cluster().withFeatureLevel(7));
+        }));
   }
 
   @Test
@@ -480,14 +479,11 @@ class SingleWriterTest {
       sim.cluster()
           .join(
               sim.cluster()
-                  .submit(
-                      tx ->
-                          tx.put(
-                              tx.cluster()
-                                  .withSpec(
-                                      tx.cluster()
-                                          .spec()
-                                          .withOrphanAfter(Duration.ofSeconds(5))))));
+                  .submit(tx ->
+                      tx.put(
+                          tx.cluster()
+                              .withSpec(
+                                  tx.cluster().spec().withOrphanAfter(Duration.ofSeconds(5))))));
     }
     sim.cluster().deposeLeader();
     settle();
@@ -620,14 +616,13 @@ class SingleWriterTest {
     sim.cluster()
         .join(
             sim.cluster()
-                .submit(
-                    tx -> {
-                      Node node = tx.node(sim.cluster().node("w1"));
-                      return tx.put(
-                          node.withSpec(
-                              node.spec()
-                                  .withLabels(Map.of(FenceLabels.FENCED, "2026-01-01T00:00:00Z"))));
-                    }));
+                .submit(tx -> {
+                  Node node = tx.node(sim.cluster().node("w1"));
+                  return tx.put(
+                      node.withSpec(
+                          node.spec()
+                              .withLabels(Map.of(FenceLabels.FENCED, "2026-01-01T00:00:00Z"))));
+                }));
     create(onWorkers(writer("db", BIND.withSource("/mnt/db{{.Task.Slot}}"))).withReplicas(2));
     assertThat(sim.running("db")).extracting(this::machineOf).containsExactly("w2", "w2");
     assertThat(WriterWarnings.findings(sim.cluster().view()))

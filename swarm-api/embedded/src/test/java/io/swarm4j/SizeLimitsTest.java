@@ -58,14 +58,13 @@ class SizeLimitsTest {
       }
       Map<String, String> half = Map.of("P", "x".repeat(MIB / 2));
 
-      assertThatThrownBy(
-              () ->
-                  swarm.transact(
-                      "both",
-                      tx -> {
-                        tx.run("a", half);
-                        tx.run("b", half);
-                      }))
+      assertThatThrownBy(() ->
+              swarm.transact(
+                  "both",
+                  tx -> {
+                    tx.run("a", half);
+                    tx.run("b", half);
+                  }))
           .isInstanceOf(InvalidSpecException.class)
           .hasMessageContaining("at most " + MIB);
 

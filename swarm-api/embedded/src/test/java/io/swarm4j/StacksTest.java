@@ -425,17 +425,16 @@ class StacksTest {
   void dependenciesMustExistAndFormNoCycle() {
     stacks.deploy(read("s", "services: {web: {image: a, depends_on: [db]}, db: {image: b}}"));
 
-    assertThatThrownBy(
-            () ->
-                services.update(
-                    "s_db",
-                    spec ->
-                        spec.withTask(
-                            spec.task()
-                                .withDependsOn(
-                                    List.of(
-                                        new io.swarm4j.model.Dependency("s_web", null, false),
-                                        new io.swarm4j.model.Dependency("gone", null, false))))))
+    assertThatThrownBy(() ->
+            services.update(
+                "s_db",
+                spec ->
+                    spec.withTask(
+                        spec.task()
+                            .withDependsOn(
+                                List.of(
+                                    new io.swarm4j.model.Dependency("s_web", null, false),
+                                    new io.swarm4j.model.Dependency("gone", null, false))))))
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContaining("ServiceSpec.task.dependsOn[1]: 'gone' does not exist")
         .hasMessageContaining("s_db -> s_web -> s_db");

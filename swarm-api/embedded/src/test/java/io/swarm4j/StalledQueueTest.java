@@ -261,14 +261,13 @@ class StalledQueueTest {
         .isInstanceOf(QuotaExceededException.class);
     ServiceSpec larger = JOB.withEnv("NOTE", "x".repeat(1_000));
 
-    assertThatThrownBy(
-            () ->
-                tenant.transact(
-                    "both",
-                    tx -> {
-                      tx.apply(larger);
-                      tx.enqueue("work", Map.of());
-                    }))
+    assertThatThrownBy(() ->
+            tenant.transact(
+                "both",
+                tx -> {
+                  tx.apply(larger);
+                  tx.enqueue("work", Map.of());
+                }))
         .isInstanceOf(QuotaExceededException.class);
     tenant.services().apply(larger);
     tenant.jobs().call("work", ANN, MINUTE);

@@ -176,9 +176,8 @@ class UpdatesOnNodesTest extends Payroll {
   void anUpdateThatNoNodeCanTakeFailsAtItsProgressDeadline() {
     create(
         3,
-        policy(
-            it ->
-                it.progressDeadline(Duration.ofMinutes(2)).failureAction(FailureAction.ROLLBACK)));
+        policy(it ->
+            it.progressDeadline(Duration.ofMinutes(2)).failureAction(FailureAction.ROLLBACK)));
     List<Task> before = sim.running("pay");
 
     services.update(

@@ -165,13 +165,12 @@ class UpdatesTest extends Payroll {
     long version = services.get("pay").meta().version();
 
     UpdatePolicy changed =
-        policy(
-            it ->
-                it.parallelism(3)
-                    .delay(Duration.ofSeconds(5))
-                    .failureAction(FailureAction.CONTINUE)
-                    .maxFailureRatio(0.2)
-                    .monitor(Duration.ofMinutes(1)));
+        policy(it ->
+            it.parallelism(3)
+                .delay(Duration.ofSeconds(5))
+                .failureAction(FailureAction.CONTINUE)
+                .maxFailureRatio(0.2)
+                .monitor(Duration.ofMinutes(1)));
     services.update("pay", spec -> spec.withUpdate(changed).withRollback(UpdatePolicy.DEFAULT));
     sim.pass(LONG);
 
@@ -225,14 +224,13 @@ class UpdatesTest extends Payroll {
     assertThat(services.get("pay").updateStatus()).isNull();
     assertThat(services.get("pay").rollouts())
         .singleElement()
-        .satisfies(
-            record -> {
-              assertThat(record.kind()).isEqualTo(Kind.UPDATE);
-              assertThat(record.outcome()).isEqualTo(RolloutRecord.Outcome.COMPLETED);
-              assertThat(record.fromVersion()).isEqualTo(1);
-              assertThat(record.toVersion()).isEqualTo(2);
-              assertThat(record.endedAt()).isEqualTo(record.startedAt().plusSeconds(5));
-            });
+        .satisfies(record -> {
+          assertThat(record.kind()).isEqualTo(Kind.UPDATE);
+          assertThat(record.outcome()).isEqualTo(RolloutRecord.Outcome.COMPLETED);
+          assertThat(record.fromVersion()).isEqualTo(1);
+          assertThat(record.toVersion()).isEqualTo(2);
+          assertThat(record.endedAt()).isEqualTo(record.startedAt().plusSeconds(5));
+        });
   }
 
   @Test
@@ -352,15 +350,14 @@ class UpdatesTest extends Payroll {
   private AutoCloseable watched(Set<Integer> seen) {
     Map<TaskId, TaskState> states = new HashMap<>();
     sim.running("pay").forEach(task -> states.put(task.id(), task.state()));
-    return sim.swarm.watch(
-        event -> {
-          if (event instanceof SwarmEvent.TaskChanged moved && moved.isTransition()) {
-            states.put(moved.after().id(), moved.after().state());
-          } else if (event instanceof SwarmEvent.TaskDeleted gone) {
-            states.remove(gone.task().id());
-          }
-          seen.add(Collections.frequency(states.values(), TaskState.RUNNING));
-        });
+    return sim.swarm.watch(event -> {
+      if (event instanceof SwarmEvent.TaskChanged moved && moved.isTransition()) {
+        states.put(moved.after().id(), moved.after().state());
+      } else if (event instanceof SwarmEvent.TaskDeleted gone) {
+        states.remove(gone.task().id());
+      }
+      seen.add(Collections.frequency(states.values(), TaskState.RUNNING));
+    });
   }
 
   private int runningContainers() {

@@ -184,11 +184,10 @@ class UsageTest {
     sim.cluster()
         .join(
             sim.cluster()
-                .submit(
-                    tx -> {
-                      tx.put(old.withDescription(old.description().withFeatureLevel(2)));
-                      return tx.put(tx.cluster().withFeatureLevel(2));
-                    }));
+                .submit(tx -> {
+                  tx.put(old.withDescription(old.description().withFeatureLevel(2)));
+                  return tx.put(tx.cluster().withFeatureLevel(2));
+                }));
 
     UsageReport report = swarm.usage();
     swarm.services().remove("new");

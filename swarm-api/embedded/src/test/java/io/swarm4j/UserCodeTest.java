@@ -108,10 +108,9 @@ class UserCodeTest {
   void codeThatBlocksHoldsUpNoOtherUser(Place place) throws Exception {
     start(
         Swarm.builder()
-            .imageResolver(
-                (image, login) ->
-                    CompletableFuture.completedFuture(
-                        image.equals("slow") ? block(Optional.empty()) : Optional.empty())));
+            .imageResolver((image, login) ->
+                CompletableFuture.completedFuture(
+                    image.equals("slow") ? block(Optional.empty()) : Optional.empty())));
     assertThat(swarm.services().await("web", LONG, Duration.ZERO).isConverged()).isTrue();
     new Thread(() -> blockIn(place)).start();
     entered.await();

@@ -32,15 +32,14 @@ class VolumeListingTest {
       Swarm.builder()
           .time(time)
           .network(false)
-          .runtime(
-              (node, unused, loop) ->
-                  new ForwardingRuntime(SimulatedRuntime.instant(loop, time.newChance())) {
-                    @Override
-                    public CompletionStage<List<Held>> heldVolumes() {
-                      listings++;
-                      return listing;
-                    }
-                  })
+          .runtime((node, unused, loop) ->
+              new ForwardingRuntime(SimulatedRuntime.instant(loop, time.newChance())) {
+                @Override
+                public CompletionStage<List<Held>> heldVolumes() {
+                  listings++;
+                  return listing;
+                }
+              })
           .start();
 
   @AfterEach

@@ -110,18 +110,12 @@ class VolumesTest {
                             mounting(spec, Mount.volume("other", "/data"))
                                 .withConstraint("node.hostname!=" + test.home("db")))));
     return ways.entrySet().stream()
-        .flatMap(
-            way ->
-                Stream.of("prefers", "requires")
-                    .flatMap(
-                        policy ->
-                            Stream.of("data", "{{.Service.Name}}-{{.Task.Slot}}", "d-{{.Node.ID}}")
-                                .map(
-                                    name ->
-                                        Arguments.of(
-                                            Named.of(way.getKey(), way.getValue()),
-                                            policy,
-                                            name))));
+        .flatMap(way ->
+            Stream.of("prefers", "requires")
+                .flatMap(policy ->
+                    Stream.of("data", "{{.Service.Name}}-{{.Task.Slot}}", "d-{{.Node.ID}}")
+                        .map(name ->
+                            Arguments.of(Named.of(way.getKey(), way.getValue()), policy, name))));
   }
 
   @ParameterizedTest(name = "{0}, {1}, {2}")

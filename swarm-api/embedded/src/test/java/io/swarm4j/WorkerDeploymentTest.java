@@ -132,11 +132,10 @@ class WorkerDeploymentTest {
     sim.cluster()
         .join(
             sim.cluster()
-                .submit(
-                    tx -> {
-                      PendingDeletions.add(tx, sim.cluster().node("m1"), Scope.DEFAULT, "data");
-                      return true;
-                    }));
+                .submit(tx -> {
+                  PendingDeletions.add(tx, sim.cluster().node("m1"), Scope.DEFAULT, "data");
+                  return true;
+                }));
     assertThat(level()).isEqualTo(8);
   }
 
@@ -170,9 +169,8 @@ class WorkerDeploymentTest {
 
     assertThat(swarm.workers().list())
         .hasSize(2)
-        .allMatch(
-            worker ->
-                worker.members().isEmpty() && worker.runs().isEmpty() && worker.nextDue() == null);
+        .allMatch(worker ->
+            worker.members().isEmpty() && worker.runs().isEmpty() && worker.nextDue() == null);
     assertThat(swarm.workers().get("report").pausedSince()).isNotNull().isEqualTo(since);
     assertThat(swarm.view().revision()).isEqualTo(revision);
     assertThatThrownBy(() -> swarm.services().scale("orders", 3)).hasMessageContaining("resume it");

@@ -141,13 +141,12 @@ class WorkerMetricsTest {
       sim.cluster()
           .join(
               sim.cluster()
-                  .submit(
-                      tx -> {
-                        // The commit lists the new service first.
-                        Service created = tx.put(next);
-                        tx.put(tx.serviceNamed("orders").withRemoved(tx.now()));
-                        return tx.put(created.withSpec(spec.withReplicas(3)));
-                      }));
+                  .submit(tx -> {
+                    // The commit lists the new service first.
+                    Service created = tx.put(next);
+                    tx.put(tx.serviceNamed("orders").withRemoved(tx.now()));
+                    return tx.put(created.withSpec(spec.withReplicas(3)));
+                  }));
       sim.pass(Duration.ofSeconds(1));
 
       assertThat(registry.get("swarm.tasks.wanted").tag("service", "orders").gauge().value())

@@ -42,12 +42,11 @@ class KnownCommandsTest {
         Swarm.builder()
             .name("commands")
             .network(false)
-            .runtime(
-                (node, time, loop) ->
-                    ProcessRuntime.builder(time, dir.resolve(node.name()))
-                        .images(ProcessImages.builder().image("app", "sleep", "1000").build())
-                        .callback("db", task -> true)
-                        .build())
+            .runtime((node, time, loop) ->
+                ProcessRuntime.builder(time, dir.resolve(node.name()))
+                    .images(ProcessImages.builder().image("app", "sleep", "1000").build())
+                    .callback("db", task -> true)
+                    .build())
             .start();
   }
 
@@ -65,14 +64,13 @@ class KnownCommandsTest {
         catchThrowableOfType(
             InvalidSpecException.class,
             () ->
-                create(
-                    spec ->
-                        spec.withHealth(check(new Probe.Shell("no-such-probe -f x || exit 1")))
-                            .withProbes(
-                                new Probes(
-                                    check(new Probe.Exec(List.of("/no/such/probe", "-v"))),
-                                    check(new Probe.Callback("queue")),
-                                    check(new Probe.Exec(List.of("no-such-probe")))))));
+                create(spec ->
+                    spec.withHealth(check(new Probe.Shell("no-such-probe -f x || exit 1")))
+                        .withProbes(
+                            new Probes(
+                                check(new Probe.Exec(List.of("/no/such/probe", "-v"))),
+                                check(new Probe.Callback("queue")),
+                                check(new Probe.Exec(List.of("no-such-probe")))))));
 
     assertThat(refused.faults())
         .allMatch(fault -> fault.code() == Fault.Code.UNKNOWN_REFERENCE)

@@ -56,11 +56,10 @@ class DocumentedClassesTest {
     List<Path> sources = sources();
     assertThat(CLASS.matcher(text).results().map(found -> found.group(1)).distinct())
         .isNotEmpty()
-        .allSatisfy(
-            name -> {
-              String file = name.replace('.', '/') + ".java";
-              assertThat(sources.stream().filter(path -> path.endsWith(file))).as(name).hasSize(1);
-            });
+        .allSatisfy(name -> {
+          String file = name.replace('.', '/') + ".java";
+          assertThat(sources.stream().filter(path -> path.endsWith(file))).as(name).hasSize(1);
+        });
   }
 
   /** Returns the main and test source files of all artifacts. */

@@ -87,10 +87,9 @@ final class Forbidden {
   private static boolean isListed(
       CodeUnitAccessTarget target, Map<String, Set<String>> methodsOfClasses) {
     return methodsOfClasses.entrySet().stream()
-        .anyMatch(
-            entry ->
-                entry.getValue().contains(target.getName())
-                    && target.getOwner().isAssignableTo(entry.getKey()));
+        .anyMatch(entry ->
+            entry.getValue().contains(target.getName())
+                && target.getOwner().isAssignableTo(entry.getKey()));
   }
 
   /** Detects {@code new CountDownLatch(1).await(…)}, which is a sleep. */
@@ -98,10 +97,9 @@ final class Forbidden {
     return access.getName().equals("await")
         && access.getTargetOwner().isEquivalentTo(CountDownLatch.class)
         && access.getOrigin().getConstructorCallsFromSelf().stream()
-            .anyMatch(
-                call ->
-                    call.getTargetOwner().equals(access.getTargetOwner())
-                        && call.getLineNumber() == access.getLineNumber());
+            .anyMatch(call ->
+                call.getTargetOwner().equals(access.getTargetOwner())
+                    && call.getLineNumber() == access.getLineNumber());
   }
 
   private static boolean asksForTime(CodeUnitAccessTarget target) {

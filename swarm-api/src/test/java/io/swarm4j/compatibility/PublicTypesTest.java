@@ -102,11 +102,10 @@ class PublicTypesTest {
       assertThat(
               rules.current().values().stream()
                   .filter(type -> !type.isMarkedInternal())
-                  .flatMap(
-                      type ->
-                          type.shortName().equals(name)
-                              ? Stream.of(type.name())
-                              : Stream.of(type.packageName()).filter(name::equals))
+                  .flatMap(type ->
+                      type.shortName().equals(name)
+                          ? Stream.of(type.name())
+                          : Stream.of(type.packageName()).filter(name::equals))
                   .distinct())
           .as(name)
           .hasSize(1);

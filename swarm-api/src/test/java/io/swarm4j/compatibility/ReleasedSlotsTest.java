@@ -50,11 +50,10 @@ class ReleasedSlotsTest {
       assertThat(swarm.services().tasks("db"))
           .filteredOn(task -> task.desiredState() == TaskState.RUNNING)
           .singleElement()
-          .satisfies(
-              task -> {
-                assertThat(task.slot()).isEqualTo(new SlotKey.Numbered(2));
-                assertThat(task.nodeId()).hasToString(expected.getProperty("node"));
-              });
+          .satisfies(task -> {
+            assertThat(task.slot()).isEqualTo(new SlotKey.Numbered(2));
+            assertThat(task.nodeId()).hasToString(expected.getProperty("node"));
+          });
     }
   }
 

@@ -78,12 +78,11 @@ class ReleasedVolumesTest {
             swarm.await(
                 view ->
                     view.tasksOf(db).stream()
-                        .anyMatch(
-                            task ->
-                                task.state() == TaskState.PENDING
-                                    && task.status()
-                                        .err()
-                                        .contains("volume data of db.1 is on node w1")),
+                        .anyMatch(task ->
+                            task.state() == TaskState.PENDING
+                                && task.status()
+                                    .err()
+                                    .contains("volume data of db.1 is on node w1")),
                 LIMIT))
         .as("db.1 waits for w1")
         .isTrue();

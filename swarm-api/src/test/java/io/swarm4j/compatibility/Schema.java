@@ -67,17 +67,16 @@ record Schema(Map<String, String> roots, Map<String, Shape> types) {
   String toText() {
     StringBuilder text = new StringBuilder();
     roots.forEach((use, type) -> text.append(use).append(": ").append(type).append('\n'));
-    types.forEach(
-        (name, shape) ->
-            text.append('\n')
-                .append(shape.kind.name().toLowerCase(Locale.ROOT))
-                .append(' ')
-                .append(name)
-                .append('\n')
-                .append(
-                    shape.parts.stream()
-                        .map(part -> "  " + part + "\n")
-                        .collect(Collectors.joining())));
+    types.forEach((name, shape) ->
+        text.append('\n')
+            .append(shape.kind.name().toLowerCase(Locale.ROOT))
+            .append(' ')
+            .append(name)
+            .append('\n')
+            .append(
+                shape.parts.stream()
+                    .map(part -> "  " + part + "\n")
+                    .collect(Collectors.joining())));
     return text.toString();
   }
 

@@ -60,10 +60,8 @@ class StoredRecordsTest {
         Class<?> owner = Class.forName(name);
         List<Field> constants =
             Stream.of(owner.getDeclaredFields())
-                .filter(
-                    field ->
-                        field.getType() == RecordKind.class
-                            && Modifier.isStatic(field.getModifiers()))
+                .filter(field ->
+                    field.getType() == RecordKind.class && Modifier.isStatic(field.getModifiers()))
                 .toList();
         assertThat(constants).as("a constant for each kind of " + name).hasSize((int) declared);
         for (Field constant : constants) {
@@ -124,9 +122,8 @@ class StoredRecordsTest {
   void thePageOnFormatsListsEachKindWithItsLevelAndOwner() throws IOException {
     String page = Files.readString(ROOT.resolve("docs/contributors/formats.md"));
     List<String> declared = new ArrayList<>();
-    OWNERS.forEach(
-        (kind, owner) ->
-            declared.add(kind.name() + " " + kind.level() + " " + owner.getSimpleName()));
+    OWNERS.forEach((kind, owner) ->
+        declared.add(kind.name() + " " + kind.level() + " " + owner.getSimpleName()));
 
     assertThat(
             ROW.matcher(page)

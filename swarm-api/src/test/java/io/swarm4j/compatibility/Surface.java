@@ -180,11 +180,10 @@ final class Surface {
               ? Kind.ENUM
               : (flags & ACC_RECORD) != 0 ? Kind.RECORD : Kind.OTHER;
       Stream.concat(Stream.of(parent), Stream.of(interfaces))
-          .forEach(
-              each -> {
-                supertypes.add(each.replace('/', '.'));
-                noteExposure("supertype " + PublicType.shorten(each), each);
-              });
+          .forEach(each -> {
+            supertypes.add(each.replace('/', '.'));
+            noteExposure("supertype " + PublicType.shorten(each), each);
+          });
       noteExposure("type arguments", generic);
     }
 

@@ -195,9 +195,8 @@ class EngineFaultsTest {
 
   /** Makes every delete request fail. */
   private void refuseRemovals() {
-    proxy.rule(
-        request ->
-            request.startsWith("DELETE ") ? new Fate.Refuse("device or resource busy") : Fate.PASS);
+    proxy.rule(request ->
+        request.startsWith("DELETE ") ? new Fate.Refuse("device or resource busy") : Fate.PASS);
   }
 
   private static void awaitThat(String what, BooleanSupplier condition) throws Exception {
@@ -226,11 +225,10 @@ class EngineFaultsTest {
               swarm.await(
                   view ->
                       stuck(view).stream()
-                          .anyMatch(
-                              removal ->
-                                  task.equals(removal.task())
-                                      && removal.attempts() >= 3
-                                      && removal.detail().equals("device or resource busy")),
+                          .anyMatch(removal ->
+                              task.equals(removal.task())
+                                  && removal.attempts() >= 3
+                                  && removal.detail().equals("device or resource busy")),
                   Duration.ofSeconds(60)))
           .isTrue();
       Node node = swarm.view().nodes().iterator().next();
@@ -259,12 +257,11 @@ class EngineFaultsTest {
         Swarm.builder()
             .network(false)
             .cluster(ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofMillis(500)))
-            .runtime(
-                (node, time, loop) ->
-                    DockerRuntime.builder(time, OWNER)
-                        .engine(proxy.address())
-                        .signsOfLife(Duration.ofSeconds(1))
-                        .build())
+            .runtime((node, time, loop) ->
+                DockerRuntime.builder(time, OWNER)
+                    .engine(proxy.address())
+                    .signsOfLife(Duration.ofSeconds(1))
+                    .build())
             .start()) {
       swarm.services().create(ServiceSpec.of("web", "swarm4j/customer"));
       assertThat(swarm.services().await("web", Duration.ofSeconds(60)).isConverged()).isTrue();
@@ -387,18 +384,17 @@ class EngineFaultsTest {
   void aStopDuringACreationWhoseAnswerIsLostLeavesNothing() throws Exception {
     CountDownLatch lost = new CountDownLatch(1);
     AtomicBoolean away = new AtomicBoolean();
-    proxy.rule(
-        request -> {
-          if (away.get()) {
-            return Fate.CUT_BEFORE;
-          }
-          if (request.contains("/containers/create")) {
-            away.set(true);
-            lost.countDown();
-            return Fate.LOSE_ANSWER;
-          }
-          return Fate.PASS;
-        });
+    proxy.rule(request -> {
+      if (away.get()) {
+        return Fate.CUT_BEFORE;
+      }
+      if (request.contains("/containers/create")) {
+        away.set(true);
+        lost.countDown();
+        return Fate.LOSE_ANSWER;
+      }
+      return Fate.PASS;
+    });
     try (DockerRuntime runtime = open(proxy.address())) {
       Container container = runtime.create(task());
       container.prepare();
@@ -417,14 +413,13 @@ class EngineFaultsTest {
   void anEngineThatAnswersSlowlyIsWaitedFor() throws Exception {
     CountDownLatch gate = new CountDownLatch(1);
     CountDownLatch held = new CountDownLatch(1);
-    proxy.rule(
-        request -> {
-          if (!request.contains("/containers/create")) {
-            return Fate.PASS;
-          }
-          held.countDown();
-          return new Fate.Hold(gate);
-        });
+    proxy.rule(request -> {
+      if (!request.contains("/containers/create")) {
+        return Fate.PASS;
+      }
+      held.countDown();
+      return new Fate.Hold(gate);
+    });
     try (DockerRuntime runtime = open(proxy.address())) {
       Container container = runtime.create(task());
       CompletionStage<?> started = container.start();
@@ -462,14 +457,13 @@ class EngineFaultsTest {
             .networking(ContainerNetworking.bridgeWithHostPorts())
             .build()) {
       Container container = started(runtime, ready().publish(PortSpec.host(0, 80)));
-      proxy.rule(
-          request -> {
-            if (!isInspection(request)) {
-              return Fate.PASS;
-            }
-            asked.countDown();
-            return new Fate.Hold(tidied);
-          });
+      proxy.rule(request -> {
+        if (!isInspection(request)) {
+          return Fate.PASS;
+        }
+        asked.countDown();
+        return new Fate.Hold(tidied);
+      });
 
       CompletionStage<Void> stopped = container.stop(Duration.ofSeconds(50));
 
@@ -515,13 +509,12 @@ class EngineFaultsTest {
         await(runtime.create(task()).start());
       }
       int before = proxy.seen().size();
-      proxy.rule(
-          request -> {
-            if (request.contains("/_ping")) {
-              signsOfLife.countDown();
-            }
-            return Fate.PASS;
-          });
+      proxy.rule(request -> {
+        if (request.contains("/_ping")) {
+          signsOfLife.countDown();
+        }
+        return Fate.PASS;
+      });
       assertThat(signsOfLife.await(60, TimeUnit.SECONDS)).isTrue();
 
       List<String> asked = List.copyOf(proxy.seen());
@@ -559,18 +552,17 @@ class EngineFaultsTest {
   private boolean dieAt(int at, boolean done, TaskContext task) throws Exception {
     AtomicInteger count = new AtomicInteger();
     CountDownLatch dead = new CountDownLatch(1);
-    proxy.rule(
-        request -> {
-          int number = matters(request) ? count.getAndIncrement() : -1;
-          if (number < at) {
-            return Fate.PASS;
-          }
-          if (number == at && done) {
-            return Fate.LOSE_ANSWER;
-          }
-          dead.countDown();
-          return Fate.CUT_BEFORE;
-        });
+    proxy.rule(request -> {
+      int number = matters(request) ? count.getAndIncrement() : -1;
+      if (number < at) {
+        return Fate.PASS;
+      }
+      if (number == at && done) {
+        return Fate.LOSE_ANSWER;
+      }
+      dead.countDown();
+      return Fate.CUT_BEFORE;
+    });
     DockerRuntime first = open(proxy.address());
     try {
       Container container = first.create(task);

@@ -172,11 +172,10 @@ class ImagePullTest {
     host.docker("rmi", tag);
     AtomicBoolean cut = new AtomicBoolean();
     try (EngineProxy proxy = new EngineProxy(dir.resolve("proxy.sock"), host.socket())) {
-      proxy.rule(
-          request ->
-              request.contains("/images/create") && cut.compareAndSet(false, true)
-                  ? new Fate.Answer(bytes)
-                  : Fate.PASS);
+      proxy.rule(request ->
+          request.contains("/images/create") && cut.compareAndSet(false, true)
+              ? new Fate.Answer(bytes)
+              : Fate.PASS);
       try (DockerRuntime runtime = open("right", proxy.address())) {
         prepare(create(runtime, tag));
         assertThat(cut).isTrue();

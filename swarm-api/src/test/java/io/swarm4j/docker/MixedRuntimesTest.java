@@ -73,11 +73,10 @@ class MixedRuntimesTest {
             .addresses(Subnet.parse(HOSTS.addresses()))
             .image("stock", stock, more -> more.expose(3000))
             .image("front", front)
-            .addRuntime(
-                (node, time, loop) ->
-                    DockerRuntime.builder(time, "mixed")
-                        .engine(EngineAddress.of(HOSTS.host(0).uri()))
-                        .build())
+            .addRuntime((node, time, loop) ->
+                DockerRuntime.builder(time, "mixed")
+                    .engine(EngineAddress.of(HOSTS.host(0).uri()))
+                    .build())
             .addRuntime((node, time, loop) -> ProcessRuntime.builder(time, dir).build())
             .start()) {
       swarm

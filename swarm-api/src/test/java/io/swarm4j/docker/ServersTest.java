@@ -107,9 +107,8 @@ class ServersTest {
       answersEverywhere("web-1", "web-2");
       assertThat(HOSTS.host(1).shell("ip -d link show type vxlan")).contains("dstport 5789");
       Cluster cluster = one.swarm().view().cluster();
-      assertThatThrownBy(
-              () ->
-                  one.swarm().update(cluster.meta().version(), cluster.spec().withDataPathPort(0)))
+      assertThatThrownBy(() ->
+              one.swarm().update(cluster.meta().version(), cluster.spec().withDataPathPort(0)))
           .hasMessageContaining("5789, because the port cannot be changed");
     }
   }

@@ -119,11 +119,10 @@ class SwarmModeDifferenceTest {
     try (Swarm swarm =
             Swarm.builder()
                 .name("difference")
-                .runtime(
-                    (node, time, loop) ->
-                        DockerRuntime.builder(time, "difference")
-                            .engine(EngineAddress.of(ours.uri()))
-                            .build())
+                .runtime((node, time, loop) ->
+                    DockerRuntime.builder(time, "difference")
+                        .engine(EngineAddress.of(ours.uri()))
+                        .build())
                 .start();
         EngineApi api = EngineApi.of(swarm, "m1").unixSocket(dir.resolve("m1.sock")).start()) {
       Side swarmMode = new Side(reference.uri(), reference);

@@ -55,13 +55,12 @@ class SwarmOnDockerTest {
         .workers(1)
         .network(false)
         .cluster(ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofMillis(500)))
-        .runtime(
-            (node, time, loop) ->
-                DockerRuntime.builder(time, "on-docker/" + node.name())
-                    .engine(EngineAddress.of(host(node.name()).uri()))
-                    .answerLimit(Duration.ofSeconds(3))
-                    .signsOfLife(Duration.ofSeconds(1))
-                    .build())
+        .runtime((node, time, loop) ->
+            DockerRuntime.builder(time, "on-docker/" + node.name())
+                .engine(EngineAddress.of(host(node.name()).uri()))
+                .answerLimit(Duration.ofSeconds(3))
+                .signsOfLife(Duration.ofSeconds(1))
+                .build())
         .start();
   }
 
@@ -182,13 +181,12 @@ class SwarmOnDockerTest {
             Swarm.builder()
                 .name("guests")
                 .workers(1)
-                .runtime(
-                    (node, time, loop) ->
-                        node.name().equals("m1")
-                            ? DockerRuntime.builder(time, "guests")
-                                .engine(EngineAddress.of(host.uri()))
-                                .build()
-                            : JvmRuntime.builder(time).images(images).build())
+                .runtime((node, time, loop) ->
+                    node.name().equals("m1")
+                        ? DockerRuntime.builder(time, "guests")
+                            .engine(EngineAddress.of(host.uri()))
+                            .build()
+                        : JvmRuntime.builder(time).images(images).build())
                 .start();
         EngineApi api =
             EngineApi.of(swarm, "m1")
@@ -263,10 +261,9 @@ class SwarmOnDockerTest {
               swarm.await(
                   view ->
                       view.tasksOf(view.serviceNamed("none").id()).stream()
-                          .anyMatch(
-                              task ->
-                                  task.state() == TaskState.REJECTED
-                                      && task.status().err().contains("no-such-image")),
+                          .anyMatch(task ->
+                              task.state() == TaskState.REJECTED
+                                  && task.status().err().contains("no-such-image")),
                   TIMEOUT))
           .isTrue();
     }

@@ -157,11 +157,10 @@ class SpecFieldsTest {
     assertThat(
             classesIn("docker").stream()
                 .flatMap(type -> type.getConstructorCallsFromSelf().stream())
-                .filter(
-                    call ->
-                        call.getTargetOwner()
-                            .getName()
-                            .matches("com.github.dockerjava.api.model.(Mount|Bind)"))
+                .filter(call ->
+                    call.getTargetOwner()
+                        .getName()
+                        .matches("com.github.dockerjava.api.model.(Mount|Bind)"))
                 .map(call -> call.getOriginOwner().getSimpleName()))
         .as("use ContainerMounts.applyTo, or add the class to the ways to mount in this test")
         .containsOnly("ContainerMounts", "LegacyBinds");

@@ -109,11 +109,11 @@ class BuildKitTest {
     build(
         "{secrets: [token, {source: own, target: other}]}",
         """
-     FROM localhost/buildkit-base
-     RUN --mount=type=secret,id=token --mount=type=secret,id=other cat <<END > /built
-     $(cat /run/secrets/token) $(head -c 8 /run/secrets/other)
-     END
-     """);
+        FROM localhost/buildkit-base
+        RUN --mount=type=secret,id=token --mount=type=secret,id=other cat <<END > /built
+        $(cat /run/secrets/token) $(head -c 8 /run/secrets/other)
+        END
+        """);
 
     assertThat(inImage("cat /built")).isEqualTo("s3cret services");
   }

@@ -152,14 +152,14 @@ class ContainerStartTest {
   void volumesFromSharesTheAnonymousVolumesOfAFileAndOfAnImage() {
     String file =
         """
-     services:
-       data:
-         build: {context: "${EMPTY}", dockerfile_inline: "FROM ${BASE}\\nVOLUME /declared"}
-         volumes: [/shared]
-         command: sh -c 'echo one > /shared/file; echo two > /declared/file'
-       app: {<<: *idle, volumes_from: [data], depends_on: {data: {condition: service_completed_successfully}}}
-       reader: {<<: *idle, volumes_from: ["app:ro"]}
-     """;
+        services:
+          data:
+            build: {context: "${EMPTY}", dockerfile_inline: "FROM ${BASE}\\nVOLUME /declared"}
+            volumes: [/shared]
+            command: sh -c 'echo one > /shared/file; echo two > /declared/file'
+          app: {<<: *idle, volumes_from: [data], depends_on: {data: {condition: service_completed_successfully}}}
+          reader: {<<: *idle, volumes_from: ["app:ro"]}
+        """;
     try (Swarm swarm = deploy("shop", file)) {
       swarm.stacks().awaitConverged("shop", LIMIT);
 

@@ -347,15 +347,14 @@ class FaultPathsTest {
     @Test
     void datagramsBetweenAContainerAndTheTestAreLostInEitherDirection() throws IOException {
       try (DatagramSocket server = new DatagramSocket()) {
-        App.inThread(
-            () -> {
-              while (!server.isClosed()) {
-                DatagramPacket datagram = new DatagramPacket(new byte[4], 4);
-                server.receive(datagram);
-                server.send(datagram);
-              }
-              return true;
-            });
+        App.inThread(() -> {
+          while (!server.isClosed()) {
+            DatagramPacket datagram = new DatagramPacket(new byte[4], 4);
+            server.receive(datagram);
+            server.send(datagram);
+          }
+          return true;
+        });
         String ask =
             "python3 -c 'import socket, sys; s = socket.socket(type=socket.SOCK_DGRAM);"
                 + " s.settimeout(float(sys.argv[3]));"
@@ -463,21 +462,19 @@ class FaultPathsTest {
         in("checked", "touch /sick");
         faults.kill("checked");
 
-        until(
-            () -> {
-              Task task = successor("paths_checked");
-              TaskHealth health = task == null ? null : task.status().health();
-              return health != null && health.failingStreak() > 0;
-            });
-        until(
-            () -> {
-              try (Socket socket = new Socket(published.getHost(), published.getPort())) {
-                socket.getOutputStream().write(1);
-                return read(socket) == 1;
-              } catch (SocketException notYet) {
-                return false;
-              }
-            });
+        until(() -> {
+          Task task = successor("paths_checked");
+          TaskHealth health = task == null ? null : task.status().health();
+          return health != null && health.failingStreak() > 0;
+        });
+        until(() -> {
+          try (Socket socket = new Socket(published.getHost(), published.getPort())) {
+            socket.getOutputStream().write(1);
+            return read(socket) == 1;
+          } catch (SocketException notYet) {
+            return false;
+          }
+        });
       }
       Task restarted = successor("paths_checked");
       in("checked", "rm /sick");
@@ -503,20 +500,18 @@ class FaultPathsTest {
 
     static ServerSocket serve(int port, Handler handler) throws IOException {
       ServerSocket server = new ServerSocket(port);
-      inThread(
-          () -> {
-            while (!server.isClosed()) {
-              Socket client = server.accept();
-              inThread(
-                  () -> {
-                    try (client) {
-                      handler.handle(client);
-                      return true;
-                    }
-                  });
+      inThread(() -> {
+        while (!server.isClosed()) {
+          Socket client = server.accept();
+          inThread(() -> {
+            try (client) {
+              handler.handle(client);
+              return true;
             }
-            return true;
           });
+        }
+        return true;
+      });
       return server;
     }
 
@@ -552,22 +547,21 @@ class FaultPathsTest {
      */
     private static void join(Socket test, Socket server) throws IOException {
       Object writing = new Object();
-      inThread(
-          () -> {
-            byte[] data = new byte[8192];
-            for (int length; (length = test.getInputStream().read(data)) >= 0; ) {
-              synchronized (writing) {
-                try {
-                  server.getOutputStream().write(data, 0, length);
-                } catch (IOException reset) {
-                  test.setSoLinger(true, 0);
-                  return false;
-                }
-              }
+      inThread(() -> {
+        byte[] data = new byte[8192];
+        for (int length; (length = test.getInputStream().read(data)) >= 0; ) {
+          synchronized (writing) {
+            try {
+              server.getOutputStream().write(data, 0, length);
+            } catch (IOException reset) {
+              test.setSoLinger(true, 0);
+              return false;
             }
-            server.shutdownOutput();
-            return true;
-          });
+          }
+        }
+        server.shutdownOutput();
+        return true;
+      });
       try {
         server.getInputStream().transferTo(test.getOutputStream());
       } catch (IOException reset) {

@@ -178,9 +178,8 @@ class SameAsComposeTest {
       client = role.equals("client") ? id : client;
     }
     resolve(client)
-        .forEach(
-            (name, found) ->
-                seen.names().put(name, found.stream().map(roleByAddress::get).toList()));
+        .forEach((name, found) ->
+            seen.names().put(name, found.stream().map(roleByAddress::get).toList()));
     return seen;
   }
 
@@ -228,11 +227,9 @@ class SameAsComposeTest {
     List<String> documented = keysOfTable("containers-in-tests.md", "## Differences from Compose");
     Map<String, String> rest = new TreeMap<>(settings);
     rest.keySet()
-        .removeIf(
-            path ->
-                documented.stream()
-                    .anyMatch(
-                        key -> path.matches("\\w+ \\w+\\." + Pattern.quote(key) + "(\\..*)?")));
+        .removeIf(path ->
+            documented.stream()
+                .anyMatch(key -> path.matches("\\w+ \\w+\\." + Pattern.quote(key) + "(\\..*)?")));
     return rest;
   }
 
@@ -244,9 +241,8 @@ class SameAsComposeTest {
             .skip(1)
             .takeWhile(line -> !line.startsWith("#"))
             .filter(line -> line.startsWith("| `"))
-            .flatMap(
-                line ->
-                    Pattern.compile("`([\\w.-]+)[`:]").matcher(line.split("\\|", -1)[1]).results())
+            .flatMap(line ->
+                Pattern.compile("`([\\w.-]+)[`:]").matcher(line.split("\\|", -1)[1]).results())
             .map(key -> key.group(1))
             .toList();
     assertThat(keys).as("the table under %s", heading).isNotEmpty();

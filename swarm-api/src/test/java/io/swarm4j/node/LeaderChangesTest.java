@@ -112,14 +112,13 @@ class LeaderChangesTest {
       manager.ask("init");
       AtomicBoolean done = new AtomicBoolean();
       CompletableFuture<Integer> writes =
-          CompletableFuture.supplyAsync(
-              () -> {
-                int count = 0;
-                while (!done.get()) {
-                  manager.ask("config c" + count++);
-                }
-                return count;
-              });
+          CompletableFuture.supplyAsync(() -> {
+            int count = 0;
+            while (!done.get()) {
+              manager.ask("config c" + count++);
+            }
+            return count;
+          });
       for (int i = 0; i < 4; i++) {
         manager.standStill(Duration.ofMillis(400));
       }

@@ -81,9 +81,8 @@ public final class NodeProgram {
             .publishOnLocalhost(true)
             .cluster(ClusterSpec.DEFAULT.withHeartbeatPeriod(HEARTBEAT));
     if (!args[3].equals(SERVING)) {
-      builder.runtime(
-          (options, time, loop) ->
-              ProcessRuntime.builder(time, directory.resolve("runtime")).images(images).build());
+      builder.runtime((options, time, loop) ->
+          ProcessRuntime.builder(time, directory.resolve("runtime")).images(images).build());
     }
     try (SwarmNode node = builder.start();
         BufferedReader in =
@@ -253,10 +252,8 @@ public final class NodeProgram {
                         .allMatch(each -> each.status().state() == Node.NodeState.READY)
                     && view.tasks().stream().filter(NodeProgram::runs).count() == replicas
                     && view.tasks().stream()
-                        .noneMatch(
-                            task ->
-                                !task.state().isTerminal()
-                                    && task.state().isBefore(TaskState.RUNNING))
+                        .noneMatch(task ->
+                            !task.state().isTerminal() && task.state().isBefore(TaskState.RUNNING))
                     && view.tasks().stream()
                         .filter(task -> !task.isDesiredAlive())
                         .allMatch(task -> task.state().isTerminal()),

@@ -154,11 +154,10 @@ class BrokenStreamsTest {
     List<DynamicTest> rows = new ArrayList<>();
     for (Place place : Place.values()) {
       for (Hop hop : Hop.values()) {
-        streams.forEach(
-            (name, transfer) ->
-                rows.add(
-                    dynamicTest(
-                        name + " at " + hop + ", " + place, () -> check(transfer, hop, place))));
+        streams.forEach((name, transfer) ->
+            rows.add(
+                dynamicTest(
+                    name + " at " + hop + ", " + place, () -> check(transfer, hop, place))));
       }
       rows.add(
           dynamicTest(

@@ -227,23 +227,18 @@ public final class Agent implements AutoCloseable {
     if (!recovery.toCompletableFuture().isDone()) {
       loop.execute(connection::retryLater);
     }
-    recovery.whenComplete(
-        (containers, failure) ->
-            loop.execute(
-                () -> {
-                  if (failure != null) {
-                    LOG.warn(
-                        "node {} could not recover the containers from its previous run",
-                        node,
-                        failure);
-                  } else {
-                    containers.forEach(
-                        container ->
-                            runs.put(container.task(), TaskRun.adopted(this, loop, container)));
-                  }
-                  adoption.complete(null);
-                  connection.recovered();
-                }));
+    recovery.whenComplete((containers, failure) ->
+        loop.execute(() -> {
+          if (failure != null) {
+            LOG.warn(
+                "node {} could not recover the containers from its previous run", node, failure);
+          } else {
+            containers.forEach(
+                container -> runs.put(container.task(), TaskRun.adopted(this, loop, container)));
+          }
+          adoption.complete(null);
+          connection.recovered();
+        }));
   }
 
   /** Returns the id of this agent's node. */
@@ -678,11 +673,10 @@ public final class Agent implements AutoCloseable {
 
   private CompletionStage<Void> retire(Duration limit, boolean detaches) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          shutdown.leave(true);
-          afterAdoption(limit, () -> shutdown.retire(limit, detaches, ended));
-        });
+    loop.execute(() -> {
+      shutdown.leave(true);
+      afterAdoption(limit, () -> shutdown.retire(limit, detaches, ended));
+    });
     return ended;
   }
 
@@ -722,11 +716,10 @@ public final class Agent implements AutoCloseable {
    */
   public CompletionStage<Void> shutDown(Duration limit) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          shutdown.leaveUnlessHandingOver();
-          afterAdoption(limit, () -> shutdown.shutDown(limit, done));
-        });
+    loop.execute(() -> {
+      shutdown.leaveUnlessHandingOver();
+      afterAdoption(limit, () -> shutdown.shutDown(limit, done));
+    });
     return done;
   }
 
@@ -744,10 +737,9 @@ public final class Agent implements AutoCloseable {
    */
   public CompletionStage<Void> prepareRestart(Duration wait) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          announce(wait, () -> shutdown.stopLeasedTasks(done), () -> refuseRestart(done));
-        });
+    loop.execute(() -> {
+      announce(wait, () -> shutdown.stopLeasedTasks(done), () -> refuseRestart(done));
+    });
     return done;
   }
 
@@ -835,13 +827,12 @@ public final class Agent implements AutoCloseable {
   }
 
   private void end(boolean inGoodOrder, Runnable endRuntime) {
-    loop.execute(
-        () -> {
-          shutdown.leave(inGoodOrder);
-          ownStreams.close();
-          runs.values().forEach(TaskRun::abandon);
-          runs.values().forEach(fencing::release);
-        });
+    loop.execute(() -> {
+      shutdown.leave(inGoodOrder);
+      ownStreams.close();
+      runs.values().forEach(TaskRun::abandon);
+      runs.values().forEach(fencing::release);
+    });
     endRuntime.run();
   }
 
@@ -852,13 +843,12 @@ public final class Agent implements AutoCloseable {
    * @since 0.3.0
    */
   public void moveTo(String newAddress) {
-    loop.execute(
-        () -> {
-          address = newAddress;
-          if (connection.isConnected()) {
-            connection.reconnect("the node's address has changed");
-          }
-        });
+    loop.execute(() -> {
+      address = newAddress;
+      if (connection.isConnected()) {
+        connection.reconnect("the node's address has changed");
+      }
+    });
   }
 
   /**

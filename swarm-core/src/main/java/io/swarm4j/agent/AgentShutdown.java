@@ -177,14 +177,13 @@ final class AgentShutdown {
             longest.plus(DETACH_MARGIN),
             endAll(
                 run -> leaving.contains(run) ? handOver(run, grace.apply(run)) : NOTHING, longest))
-        .thenRun(
-            () -> {
-              allAcknowledged = heard;
-              loop.schedule(
-                  connection.hasSession() ? ShutdownReport.LIMIT : Duration.ZERO,
-                  () -> heard.complete(null));
-              checkAllAcknowledged();
-            });
+        .thenRun(() -> {
+          allAcknowledged = heard;
+          loop.schedule(
+              connection.hasSession() ? ShutdownReport.LIMIT : Duration.ZERO,
+              () -> heard.complete(null));
+          checkAllAcknowledged();
+        });
     return heard.thenCompose(done -> removeUnrecorded(leaving));
   }
 
@@ -206,9 +205,8 @@ final class AgentShutdown {
         DETACH_MARGIN,
         CompletableFuture.allOf(
             stopped.stream()
-                .filter(
-                    run ->
-                        detachable.contains(run.id()) && !run.isEndRecorded() && !run.isDetached())
+                .filter(run ->
+                    detachable.contains(run.id()) && !run.isEndRecorded() && !run.isDetached())
                 .map(run -> run.remove().toCompletableFuture())
                 .toArray(CompletableFuture[]::new)));
   }
@@ -370,13 +368,12 @@ final class AgentShutdown {
   private CompletionStage<Void> stopAndPassOn(
       TaskRun run, StopCause cause, BiConsumer<TaskId, TaskStatus> receiver) {
     return run.stopWithoutSession(cause)
-        .thenAccept(
-            end -> {
-              if (!givenUp.contains(run.id())) {
-                receiver.accept(run.id(), end);
-                ends.accept(run.id(), end);
-              }
-            });
+        .thenAccept(end -> {
+          if (!givenUp.contains(run.id())) {
+            receiver.accept(run.id(), end);
+            ends.accept(run.id(), end);
+          }
+        });
   }
 
   /**

@@ -213,15 +213,14 @@ public final class BlockingWork implements Executor, AutoCloseable {
 
   private <T> FutureTask<?> submit(Callable<T> work, CompletableFuture<T> result) {
     FutureTask<?> task =
-        new FutureTask<>(
-            () -> {
-              try {
-                result.complete(work.call());
-              } catch (Throwable failure) {
-                result.completeExceptionally(failure);
-              }
-              return null;
-            });
+        new FutureTask<>(() -> {
+          try {
+            result.complete(work.call());
+          } catch (Throwable failure) {
+            result.completeExceptionally(failure);
+          }
+          return null;
+        });
     try {
       execute(task);
     } catch (RejectedExecutionException refused) {

@@ -26,11 +26,10 @@ final class FileVersions {
    */
   static List<TaskFile> outdated(List<TaskFile> wanted, List<PayloadVersion> inPlace) {
     return wanted.stream()
-        .filter(
-            file ->
-                file.onChange().reachesRunningTasks()
-                    && file.source() != null
-                    && !inPlace.contains(file.source()))
+        .filter(file ->
+            file.onChange().reachesRunningTasks()
+                && file.source() != null
+                && !inPlace.contains(file.source()))
         .toList();
   }
 

@@ -49,11 +49,10 @@ final class FollowedCheck implements RunningCheck, Container.HealthListener {
     FollowedCheck followed = new FollowedCheck(loop, name, verdict, listener);
     return container
         .followHealth(check, followed)
-        .map(
-            follower -> {
-              followed.follower = follower;
-              return followed;
-            });
+        .map(follower -> {
+          followed.follower = follower;
+          return followed;
+        });
   }
 
   @Override

@@ -199,9 +199,8 @@ final class HealthChecks implements AutoCloseable {
     boolean ready =
         passed
             && monitors.stream()
-                .noneMatch(
-                    monitor ->
-                        monitor.name().equals(READINESS) && monitor.verdict() == State.UNHEALTHY);
+                .noneMatch(monitor ->
+                    monitor.name().equals(READINESS) && monitor.verdict() == State.UNHEALTHY);
     int streak = monitors.stream().mapToInt(RunningCheck::failures).max().orElse(0);
     State state = state();
     if (state != health.state()

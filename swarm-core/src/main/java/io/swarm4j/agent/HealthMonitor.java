@@ -120,17 +120,15 @@ final class HealthMonitor implements RunningCheck {
               overdue = true;
               judge(start, ProbeResult.late(timeout));
             });
-    answer.whenComplete(
-        (result, failure) ->
-            loop.execute(
-                () -> {
-                  boolean inTime = !overdue;
-                  pendingProbe = null;
-                  overdue = false;
-                  if (inTime) {
-                    judge(start, failure == null ? result : failed(failure));
-                  }
-                }));
+    answer.whenComplete((result, failure) ->
+        loop.execute(() -> {
+          boolean inTime = !overdue;
+          pendingProbe = null;
+          overdue = false;
+          if (inTime) {
+            judge(start, failure == null ? result : failed(failure));
+          }
+        }));
   }
 
   private static ProbeResult failed(Throwable failure) {

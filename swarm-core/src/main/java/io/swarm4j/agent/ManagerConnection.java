@@ -171,11 +171,10 @@ final class ManagerConnection {
    * registration.
    */
   void recovered() {
-    volumes.begin(
-        () -> {
-          recovered = true;
-          connect();
-        });
+    volumes.begin(() -> {
+      recovered = true;
+      connect();
+    });
   }
 
   private void connect() {
@@ -197,12 +196,11 @@ final class ManagerConnection {
       Managers.Link fresh =
           managers.connect(
               message ->
-                  loop.execute(
-                      () -> {
-                        if (mine == connection) {
-                          handle(message);
-                        }
-                      }),
+                  loop.execute(() -> {
+                    if (mine == connection) {
+                      handle(message);
+                    }
+                  }),
               () -> loop.execute(() -> connectionClosed(mine, begun)));
       link = fresh;
       fresh.send(first);

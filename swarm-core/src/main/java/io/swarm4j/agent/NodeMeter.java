@@ -126,15 +126,14 @@ final class NodeMeter {
   private FromTask.Measured collect(Map<TaskId, CompletableFuture<Usage>> asked) {
     List<Sample> samples = new ArrayList<>(balancer.take(true));
     List<TaskId> silent = new ArrayList<>();
-    asked.forEach(
-        (task, answer) -> {
-          Sample sample = sample(task, answer);
-          if (sample == null) {
-            silent.add(task);
-          } else {
-            samples.add(sample);
-          }
-        });
+    asked.forEach((task, answer) -> {
+      Sample sample = sample(task, answer);
+      if (sample == null) {
+        silent.add(task);
+      } else {
+        samples.add(sample);
+      }
+    });
     List.copyOf(connections.keySet()).forEach(task -> takeConnections(task, samples));
     return new FromTask.Measured(samples, silent);
   }

@@ -89,13 +89,11 @@ public final class OpenContainers<C extends Container> {
       return;
     }
     List<CompletableFuture<?>> waits = new ArrayList<>();
-    removals.forEach(
-        (container, removal) ->
-            waits.add(
-                container instanceof EngineContainer remote
-                    ? CompletableFuture.anyOf(
-                        removal, remote.whenOutOfReach().toCompletableFuture())
-                    : removal));
+    removals.forEach((container, removal) ->
+        waits.add(
+            container instanceof EngineContainer remote
+                ? CompletableFuture.anyOf(removal, remote.whenOutOfReach().toCompletableFuture())
+                : removal));
     Throwable cause =
         await(CompletableFuture.allOf(waits.toArray(CompletableFuture[]::new)), limit);
     removals.values().removeIf(removal -> removal.isDone() && !removal.isCompletedExceptionally());
@@ -104,11 +102,10 @@ public final class OpenContainers<C extends Container> {
           "some containers could not be removed before {} closed, and may remain: {}",
           runtime,
           removals.keySet().stream()
-              .map(
-                  container ->
-                      container instanceof EngineContainer remote
-                          ? remote.nameOnEngine()
-                          : "task " + container.task())
+              .map(container ->
+                  container instanceof EngineContainer remote
+                      ? remote.nameOnEngine()
+                      : "task " + container.task())
               .collect(Collectors.joining(", ")),
           cause);
     }

@@ -39,19 +39,17 @@ final class OwnStreams implements NodeStreams {
   @Override
   public Stream open(NodeId node, TaskRequest request, long credit, Consumer<FromTask> receiver) {
     long id = last.incrementAndGet();
-    loop.execute(
-        () -> {
-          receivers.put(id, receiver);
-          streams.handle(id, new ToTask.Open(request, credit));
-        });
+    loop.execute(() -> {
+      receivers.put(id, receiver);
+      streams.handle(id, new ToTask.Open(request, credit));
+    });
     return part ->
-        loop.execute(
-            () -> {
-              if (part instanceof ToTask.Cancel) {
-                receivers.remove(id);
-              }
-              streams.handle(id, part);
-            });
+        loop.execute(() -> {
+          if (part instanceof ToTask.Cancel) {
+            receivers.remove(id);
+          }
+          streams.handle(id, part);
+        });
   }
 
   private void handle(ToManager.StreamPart message) {

@@ -57,9 +57,8 @@ final class PortWatch implements AutoCloseable {
     this.container = container;
     this.published =
         service.endpoint().ports().stream()
-            .filter(
-                port ->
-                    port.protocol() == PortSpec.Protocol.TCP && !ComposeProject.includes(service))
+            .filter(port ->
+                port.protocol() == PortSpec.Protocol.TCP && !ComposeProject.includes(service))
             .map(PortSpec::target)
             .collect(Collectors.toSet());
     this.changed = changed;

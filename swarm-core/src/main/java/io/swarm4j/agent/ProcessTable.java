@@ -77,11 +77,10 @@ public record ProcessTable(List<String> titles, List<List<String>> rows) {
     String blanks = text.lines().findFirst().orElse("").contains("\t") ? "\t" : "\\s+";
     text.lines()
         .filter(line -> !line.isBlank())
-        .forEach(
-            line -> {
-              int columns = lines.isEmpty() ? 0 : lines.get(0).size();
-              lines.add(Arrays.asList(line.strip().split(blanks, columns)));
-            });
+        .forEach(line -> {
+          int columns = lines.isEmpty() ? 0 : lines.get(0).size();
+          lines.add(Arrays.asList(line.strip().split(blanks, columns)));
+        });
     return lines.isEmpty()
         ? new ProcessTable(USUAL, List.of())
         : new ProcessTable(lines.get(0), lines.subList(1, lines.size()));

@@ -173,14 +173,13 @@ public abstract class SteppedContainer implements Container {
     Callbacks.whenComplete(
         preparation,
         (done, failure) ->
-            loop.execute(
-                () -> {
-                  if (failure == null) {
-                    prepared.complete(null);
-                  } else {
-                    neverStarts(cause(failure));
-                  }
-                }));
+            loop.execute(() -> {
+              if (failure == null) {
+                prepared.complete(null);
+              } else {
+                neverStarts(cause(failure));
+              }
+            }));
   }
 
   private void beginStart() {
@@ -200,18 +199,17 @@ public abstract class SteppedContainer implements Container {
     Callbacks.whenComplete(
         safely(this::doStart),
         (status, failure) ->
-            loop.execute(
-                () -> {
-                  if (failure != null) {
-                    neverStarts(cause(failure));
-                    return;
-                  }
-                  running = true;
-                  started.complete(status);
-                  if (stopWanted()) {
-                    end();
-                  }
-                }));
+            loop.execute(() -> {
+              if (failure != null) {
+                neverStarts(cause(failure));
+                return;
+              }
+              running = true;
+              started.complete(status);
+              if (stopWanted()) {
+                end();
+              }
+            }));
   }
 
   private void beginStop(Duration grace) {

@@ -675,25 +675,24 @@ final class TaskRun {
    * If the stage completes on the loop, this happens immediately.
    */
   <T> void then(CompletionStage<T> stage, Consumer<? super T> next) {
-    stage.whenComplete(
-        (value, failure) -> {
-          Runnable step =
-              () -> {
-                if (abandoned) {
-                  return;
-                }
-                if (failure == null) {
-                  next.accept(value);
-                } else if (!isOver() && !stopping) {
-                  fail(failure);
-                }
-              };
-          if (loop.isCurrent()) {
-            step.run();
-          } else {
-            loop.execute(step);
-          }
-        });
+    stage.whenComplete((value, failure) -> {
+      Runnable step =
+          () -> {
+            if (abandoned) {
+              return;
+            }
+            if (failure == null) {
+              next.accept(value);
+            } else if (!isOver() && !stopping) {
+              fail(failure);
+            }
+          };
+      if (loop.isCurrent()) {
+        step.run();
+      } else {
+        loop.execute(step);
+      }
+    });
   }
 
   /** Abandons the task, stops it within a grace period, and then removes its container. */
@@ -716,16 +715,15 @@ final class TaskRun {
     }
     return container
         .remove()
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.warn(
-                    "the removal of task {} failed and may have left something behind, such as"
-                        + " its container or files",
-                    id,
-                    failure);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            LOG.warn(
+                "the removal of task {} failed and may have left something behind, such as"
+                    + " its container or files",
+                id,
+                failure);
+          }
+        });
   }
 
   /**

@@ -140,15 +140,14 @@ final class TaskStreams {
     return Interaction.of(
         container
             .processes(command.subList(1, command.size()))
-            .thenApply(
-                table -> {
-                  try {
-                    table.writeTo(streams.stdout());
-                    return 0;
-                  } catch (IOException gone) {
-                    throw new UncheckedIOException(gone);
-                  }
-                }),
+            .thenApply(table -> {
+              try {
+                table.writeTo(streams.stdout());
+                return 0;
+              } catch (IOException gone) {
+                throw new UncheckedIOException(gone);
+              }
+            }),
         () -> {});
   }
 

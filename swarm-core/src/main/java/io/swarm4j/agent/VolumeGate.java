@@ -78,16 +78,14 @@ final class VolumeGate {
   void beforePreparation(Container container, Runnable prepare) {
     containerChecks =
         container instanceof VolumeUser user
-            && user.createVolumesAfter(
-                () -> {
-                  CompletableFuture<Void> open = new CompletableFuture<>();
-                  loop.execute(
-                      () -> {
-                        blockedContainer = open;
-                        await(true, () -> open.complete(null));
-                      });
-                  return open;
-                });
+            && user.createVolumesAfter(() -> {
+              CompletableFuture<Void> open = new CompletableFuture<>();
+              loop.execute(() -> {
+                blockedContainer = open;
+                await(true, () -> open.complete(null));
+              });
+              return open;
+            });
     await(true, prepare);
   }
 
@@ -147,15 +145,14 @@ final class VolumeGate {
       return true;
     }
     if (run.container() instanceof VolumeUser user && !local.containsKey(need.name())) {
-      ask(
-          () ->
-              user.isLocal(need.name(), hold.homes())
-                  .thenApplyAsync(
-                      answer -> {
-                        local.put(need.name(), answer);
-                        return true;
-                      },
-                      loop));
+      ask(() ->
+          user.isLocal(need.name(), hold.homes())
+              .thenApplyAsync(
+                  answer -> {
+                    local.put(need.name(), answer);
+                    return true;
+                  },
+                  loop));
       return overdue && waitFor(need, hold.message());
     }
     return !local.getOrDefault(need.name(), hold.seen()) || waitFor(need, hold.message());
@@ -187,16 +184,14 @@ final class VolumeGate {
       if (silent && !needs.required() && !ledger().isRequired(volume)) {
         return true;
       }
-      ask(
-          () ->
-              agent
-                  .volumes()
-                  .list()
-                  .thenApply(
-                      answered -> {
-                        listedAt = answered ? MonotonicTime.now(loop) : null;
-                        return answered;
-                      }));
+      ask(() ->
+          agent
+              .volumes()
+              .list()
+              .thenApply(answered -> {
+                listedAt = answered ? MonotonicTime.now(loop) : null;
+                return answered;
+              }));
       return silent
           && waitFor(
               need,

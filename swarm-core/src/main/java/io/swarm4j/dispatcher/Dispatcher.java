@@ -96,13 +96,12 @@ public final class Dispatcher implements Reconciler {
     this.leases = new Leases(store, loop, sessions, liveness::leaseExpired);
     this.router =
         new AssignmentRouter(store, loop, gate, sessions, leases, connections, liveness::removed);
-    store.onCommit(
-        commit -> {
-          if (control != null) {
-            liveness.committed(commit);
-            router.committed(commit);
-          }
-        });
+    store.onCommit(commit -> {
+      if (control != null) {
+        liveness.committed(commit);
+        router.committed(commit);
+      }
+    });
   }
 
   /**
@@ -151,19 +150,17 @@ public final class Dispatcher implements Reconciler {
     }
     present
         .received()
-        .thenCompose(
-            done ->
-                new UsageSurvey(query, loop, writes, streams, ledger, present).run(store.view()))
-        .whenComplete(
-            (report, failure) -> {
-              if (failure == null) {
-                receiver.accept(new FromTask.Summed(report));
-                receiver.accept(new FromTask.End(new FromTask.Outcome.Done()));
-              } else {
-                Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-                receiver.accept(StreamSwitch.end(String.valueOf(cause.getMessage())));
-              }
-            });
+        .thenCompose(done ->
+            new UsageSurvey(query, loop, writes, streams, ledger, present).run(store.view()))
+        .whenComplete((report, failure) -> {
+          if (failure == null) {
+            receiver.accept(new FromTask.Summed(report));
+            receiver.accept(new FromTask.End(new FromTask.Outcome.Done()));
+          } else {
+            Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+            receiver.accept(StreamSwitch.end(String.valueOf(cause.getMessage())));
+          }
+        });
   }
 
   /** The manager's end of a connection from a node. */
@@ -188,14 +185,13 @@ public final class Dispatcher implements Reconciler {
 
     /** Notifies the dispatcher that the connection was closed. May be called from any thread. */
     public void closed() {
-      loop.execute(
-          () -> {
-            closed = true;
-            Session present = session;
-            if (present != null) {
-              liveness.connectionLost(present);
-            }
-          });
+      loop.execute(() -> {
+        closed = true;
+        Session present = session;
+        if (present != null) {
+          liveness.connectionLost(present);
+        }
+      });
     }
   }
 
@@ -266,18 +262,16 @@ public final class Dispatcher implements Reconciler {
       liveness.disconnected(open, unfit.why());
     }
     Objects.requireNonNull(controlLoop)
-        .offer(
-            tx -> {
-              liveness.markUnfit(tx, unfit.node(), unfit.why());
-              StatusMerge.apply(tx, unfit.node(), unfit.ended());
-              ledger.addSamples(tx, unfit.node(), unfit.usage(), true);
-            })
-        .whenComplete(
-            (done, failure) ->
-                peer.out.accept(
-                    failure == null
-                        ? new ToNode.Refused(unfit.why(), unfit.closing())
-                        : new ToNode.Refused(NOT_LEADING)));
+        .offer(tx -> {
+          liveness.markUnfit(tx, unfit.node(), unfit.why());
+          StatusMerge.apply(tx, unfit.node(), unfit.ended());
+          ledger.addSamples(tx, unfit.node(), unfit.usage(), true);
+        })
+        .whenComplete((done, failure) ->
+            peer.out.accept(
+                failure == null
+                    ? new ToNode.Refused(unfit.why(), unfit.closing())
+                    : new ToNode.Refused(NOT_LEADING)));
   }
 
   private void registered(
@@ -363,18 +357,16 @@ public final class Dispatcher implements Reconciler {
     List<Sample> usage = report.sequence() > session.lastReport ? report.usage() : List.of();
     session.lastReport = Math.max(session.lastReport, report.sequence());
     writes
-        .offer(
-            tx -> {
-              describe(tx, session.node, report.description());
-              StatusMerge.apply(tx, session.node, report.tasks());
-              ledger.addSamples(tx, session.node, usage, true);
-            })
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null && sessions.isOpen(session)) {
-                session.send(new ToNode.ReportHeard(session.id, report.sequence()));
-              }
-            });
+        .offer(tx -> {
+          describe(tx, session.node, report.description());
+          StatusMerge.apply(tx, session.node, report.tasks());
+          ledger.addSamples(tx, session.node, usage, true);
+        })
+        .whenComplete((done, failure) -> {
+          if (failure == null && sessions.isOpen(session)) {
+            session.send(new ToNode.ReportHeard(session.id, report.sequence()));
+          }
+        });
   }
 
   private static void describe(Transaction tx, NodeId id, @Nullable NodeDescription news) {

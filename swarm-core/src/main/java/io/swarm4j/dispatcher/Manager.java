@@ -117,11 +117,10 @@ public final class Manager {
    */
   public CompletionStage<@Nullable Void> rest() {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          control.close();
-          settle(done);
-        });
+    loop.execute(() -> {
+      control.close();
+      settle(done);
+    });
     return done;
   }
 
@@ -140,15 +139,14 @@ public final class Manager {
    */
   public CompletionStage<@Nullable Void> end() {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          try {
-            store.close();
-            control.close();
-          } finally {
-            done.complete(null);
-          }
-        });
+    loop.execute(() -> {
+      try {
+        store.close();
+        control.close();
+      } finally {
+        done.complete(null);
+      }
+    });
     return done;
   }
 

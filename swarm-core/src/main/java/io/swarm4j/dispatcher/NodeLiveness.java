@@ -167,11 +167,10 @@ final class NodeLiveness {
             NeededImages.abandoned(store.view(), beat.images()),
             images.superseded(store.view(), beat.images())));
     if (!beat.deleted().isEmpty()) {
-      write(
-          tx ->
-              PendingDeletions.of(tx, session.node).stream()
-                  .filter(deletion -> beat.deleted().contains(order(deletion)))
-                  .forEach(deletion -> tx.delete(deletion.id())));
+      write(tx ->
+          PendingDeletions.of(tx, session.node).stream()
+              .filter(deletion -> beat.deleted().contains(order(deletion)))
+              .forEach(deletion -> tx.delete(deletion.id())));
     }
     List<Volumes.Held> volumes = beat.volumes();
     if (volumes != null) {

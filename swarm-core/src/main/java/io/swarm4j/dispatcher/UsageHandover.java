@@ -72,22 +72,21 @@ final class UsageHandover {
     }
     writes
         .submit(UsageHandover::haveRegistered)
-        .whenComplete(
-            (have, failure) -> {
-              if (failure != null) {
-                done.completeExceptionally(failure);
-              } else if (have) {
-                received = true;
-                done.complete(null);
-              } else if (MonotonicTime.now(loop).isBefore(end)) {
-                loop.schedule(POLL_INTERVAL, () -> check(done, end));
-              } else {
-                done.completeExceptionally(
-                    new UnavailableException(
-                        "usage cannot be reported until a majority of the managers has registered"
-                            + " with the new leader; try again"));
-              }
-            });
+        .whenComplete((have, failure) -> {
+          if (failure != null) {
+            done.completeExceptionally(failure);
+          } else if (have) {
+            received = true;
+            done.complete(null);
+          } else if (MonotonicTime.now(loop).isBefore(end)) {
+            loop.schedule(POLL_INTERVAL, () -> check(done, end));
+          } else {
+            done.completeExceptionally(
+                new UnavailableException(
+                    "usage cannot be reported until a majority of the managers has registered"
+                        + " with the new leader; try again"));
+          }
+        });
   }
 
   /**

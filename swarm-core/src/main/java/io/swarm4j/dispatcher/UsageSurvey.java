@@ -110,13 +110,12 @@ final class UsageSurvey {
     if (nodes.isEmpty()) {
       allResponded.complete(null);
     }
-    return allResponded.thenCompose(
-        done -> {
-          limit.cancel();
-          return writes
-              .submit(this::conclude)
-              .thenCompose(report -> remembered.thenApply(everywhere -> report));
-        });
+    return allResponded.thenCompose(done -> {
+      limit.cancel();
+      return writes
+          .submit(this::conclude)
+          .thenCompose(report -> remembered.thenApply(everywhere -> report));
+    });
   }
 
   private static boolean mayBalance(Node node) {
@@ -147,11 +146,10 @@ final class UsageSurvey {
       // report. A node reports each new connection only once, so dropping the samples would lose
       // those connections.
       if (concluded) {
-        writes.offer(
-            tx -> {
-              var unused =
-                  handover.share(tx, ledger.addSamples(tx, node.id(), measured.samples(), false));
-            });
+        writes.offer(tx -> {
+          var unused =
+              handover.share(tx, ledger.addSamples(tx, node.id(), measured.samples(), false));
+        });
         return;
       }
       List<TaskId> silent = new ArrayList<>(asked.getOrDefault(node.id(), List.of()));
@@ -247,19 +245,18 @@ final class UsageSurvey {
    */
   private Map<TaskId, Usage> currentUsage(State state) {
     Map<TaskId, Usage> present = new HashMap<>();
-    samples.forEach(
-        (node, its) -> {
-          for (Sample sample : its) {
-            Task task = state.task(sample.task());
-            if (task != null && task.holdsNode()) {
-              boolean own = node.equals(task.nodeId());
-              long memory = own ? sample.memoryBytes() : 0;
-              long processes = own ? sample.processes() : 0;
-              Usage now = new Usage(Duration.ZERO, memory, processes, sample.open(), 0);
-              present.merge(task.id(), now, Usage::plus);
-            }
-          }
-        });
+    samples.forEach((node, its) -> {
+      for (Sample sample : its) {
+        Task task = state.task(sample.task());
+        if (task != null && task.holdsNode()) {
+          boolean own = node.equals(task.nodeId());
+          long memory = own ? sample.memoryBytes() : 0;
+          long processes = own ? sample.processes() : 0;
+          Usage now = new Usage(Duration.ZERO, memory, processes, sample.open(), 0);
+          present.merge(task.id(), now, Usage::plus);
+        }
+      }
+    });
     return present;
   }
 

@@ -502,11 +502,10 @@ public record ContainerSpec(
    */
   public List<HostAddress> hostAddresses() {
     List<HostAddress> lines = new ArrayList<>();
-    hosts.forEach(
-        (name, address) -> {
-          lines.add(new HostAddress(name, address));
-          moreHosts.stream().filter(more -> more.name().equals(name)).forEach(lines::add);
-        });
+    hosts.forEach((name, address) -> {
+      lines.add(new HostAddress(name, address));
+      moreHosts.stream().filter(more -> more.name().equals(name)).forEach(lines::add);
+    });
     return lines;
   }
 

@@ -182,19 +182,18 @@ public record JobPolicy(
     Set<String> known = new TreeSet<>(required);
     known.addAll(parameters.keySet());
     new TreeMap<>(given)
-        .forEach(
-            (name, value) -> {
-              if (!known.contains(name)) {
-                faults.add(
-                    new Fault(
-                        Fault.Code.UNKNOWN_REFERENCE,
-                        "parameters." + name,
-                        name,
-                        known.isEmpty()
-                            ? "no parameters, because the job declares none"
-                            : "one of the job's parameters " + known));
-              }
-            });
+        .forEach((name, value) -> {
+          if (!known.contains(name)) {
+            faults.add(
+                new Fault(
+                    Fault.Code.UNKNOWN_REFERENCE,
+                    "parameters." + name,
+                    name,
+                    known.isEmpty()
+                        ? "no parameters, because the job declares none"
+                        : "one of the job's parameters " + known));
+          }
+        });
     for (String name : new TreeSet<>(required)) {
       if (!given.containsKey(name)) {
         faults.add(

@@ -142,15 +142,14 @@ public record Placement(
   public List<String> unknownServices(String service, Predicate<String> exists) {
     return affinities.stream()
         .filter(rule -> !rule.service().equalsIgnoreCase(service) && !exists.test(rule.service()))
-        .map(
-            rule ->
-                service
-                    + ": a placement rule refers to the service '"
-                    + rule.service()
-                    + "', which does not exist; "
-                    + (rule.kind() == Affinity.Kind.NEAR && rule.isRequired()
-                        ? "tasks stay pending until that service has a task"
-                        : "the rule has no effect until that service is created"))
+        .map(rule ->
+            service
+                + ": a placement rule refers to the service '"
+                + rule.service()
+                + "', which does not exist; "
+                + (rule.kind() == Affinity.Kind.NEAR && rule.isRequired()
+                    ? "tasks stay pending until that service has a task"
+                    : "the rule has no effect until that service is created"))
         .toList();
   }
 

@@ -83,37 +83,31 @@ public final class PlacementLabels {
     List<SoftConstraint> wishes = new ArrayList<>(placement.wishes());
     List<Integer> priorities = new ArrayList<>(List.of(placement.priority()));
     List<Fault> faults = new ArrayList<>();
-    labels.forEach(
-        (key, text) -> {
-          switch (key) {
-            case NEAR -> add(affinities, faults, key, text, one -> Affinity.parse(Kind.NEAR, one));
-            case APART ->
-                add(affinities, faults, key, text, one -> Affinity.parse(Kind.APART, one));
-            case TOPOLOGY -> add(topology, faults, key, text, TopologyLimit::parse);
-            case PRIORITY -> add(priorities, faults, key, text, PlacementLabels::priority);
-            case PREFER -> add(wishes, faults, key, text, SoftConstraint::parse);
-            default -> {
-              if (key.startsWith(PREFIX)) {
-                faults.add(
-                    new Fault(
-                        Fault.Code.INVALID,
-                        "Labels",
-                        key,
-                        String.join(", ", ALL) + suggestion(key)));
-              }
-            }
+    labels.forEach((key, text) -> {
+      switch (key) {
+        case NEAR -> add(affinities, faults, key, text, one -> Affinity.parse(Kind.NEAR, one));
+        case APART -> add(affinities, faults, key, text, one -> Affinity.parse(Kind.APART, one));
+        case TOPOLOGY -> add(topology, faults, key, text, TopologyLimit::parse);
+        case PRIORITY -> add(priorities, faults, key, text, PlacementLabels::priority);
+        case PREFER -> add(wishes, faults, key, text, SoftConstraint::parse);
+        default -> {
+          if (key.startsWith(PREFIX)) {
+            faults.add(
+                new Fault(
+                    Fault.Code.INVALID, "Labels", key, String.join(", ", ALL) + suggestion(key)));
           }
-        });
+        }
+      }
+    });
     if (!faults.isEmpty()) {
       throw new InvalidSpecException(faults);
     }
-    return placement.with(
-        changed ->
-            changed
-                .affinities(affinities)
-                .topology(topology)
-                .wishes(wishes)
-                .priority(priorities.get(priorities.size() - 1)));
+    return placement.with(changed ->
+        changed
+            .affinities(affinities)
+            .topology(topology)
+            .wishes(wishes)
+            .priority(priorities.get(priorities.size() - 1)));
   }
 
   /**

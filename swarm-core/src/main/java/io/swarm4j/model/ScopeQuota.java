@@ -69,9 +69,8 @@ public record ScopeQuota(Map<Resource, Long> limits) {
             ? Map.of()
             : Collections.unmodifiableMap(new EnumMap<>(limits));
     Check check = Check.of("ScopeQuota");
-    limits.forEach(
-        (resource, most) ->
-            check.that(most != null && most >= 0, "limits." + resource, most, "0 or more"));
+    limits.forEach((resource, most) ->
+        check.that(most != null && most >= 0, "limits." + resource, most, "0 or more"));
     check.orThrow();
   }
 

@@ -565,12 +565,11 @@ public record ServiceSpec(
 
   private ServiceSpec withPort(PortSpec added) {
     List<PortSpec> ports = new ArrayList<>(endpoint.ports());
-    ports.removeIf(
-        port ->
-            port.published() == added.published()
-                && (added.published() != 0 || port.target() == added.target())
-                && port.protocol() == added.protocol()
-                && port.publishMode() == added.publishMode());
+    ports.removeIf(port ->
+        port.published() == added.published()
+            && (added.published() != 0 || port.target() == added.target())
+            && port.protocol() == added.protocol()
+            && port.publishMode() == added.publishMode());
     ports.add(added);
     return withEndpoint(new EndpointSpec(endpoint.mode(), ports));
   }

@@ -226,13 +226,12 @@ public final class Template {
   public List<String> labels() {
     String prefix = Group.LABELS + ".";
     return unconditionalTerms()
-        .flatMap(
-            term ->
-                term instanceof Reference field
-                        && field.variable().equals(Reference.ROOT)
-                        && field.path().startsWith(prefix)
-                    ? Stream.of(field.path().substring(prefix.length()))
-                    : Stream.empty())
+        .flatMap(term ->
+            term instanceof Reference field
+                    && field.variable().equals(Reference.ROOT)
+                    && field.path().startsWith(prefix)
+                ? Stream.of(field.path().substring(prefix.length()))
+                : Stream.empty())
         .toList();
   }
 
@@ -242,14 +241,13 @@ public final class Template {
    */
   public List<Call> calls() {
     return unconditionalTerms()
-        .flatMap(
-            term ->
-                term instanceof Application call
-                        && TemplateFunctions.LOOK_UPS.contains(call.function())
-                        && call.arguments().size() == 1
-                        && call.arguments().get(0) instanceof Literal name
-                    ? Stream.of(new Call(call.function(), name.value().toString()))
-                    : Stream.empty())
+        .flatMap(term ->
+            term instanceof Application call
+                    && TemplateFunctions.LOOK_UPS.contains(call.function())
+                    && call.arguments().size() == 1
+                    && call.arguments().get(0) instanceof Literal name
+                ? Stream.of(new Call(call.function(), name.value().toString()))
+                : Stream.empty())
         .toList();
   }
 
@@ -257,10 +255,9 @@ public final class Template {
   private Stream<Term> unconditionalTerms() {
     return parts.stream()
         .filter(part -> !(part instanceof Text))
-        .flatMap(
-            part ->
-                unconditionalTerms(
-                    (part instanceof Block block ? block.head() : (Action) part).value()));
+        .flatMap(part ->
+            unconditionalTerms(
+                (part instanceof Block block ? block.head() : (Action) part).value()));
   }
 
   private static Stream<Term> unconditionalTerms(Term term) {

@@ -111,10 +111,9 @@ final class AddressHandover {
   private static boolean isAboutToBeFreed(Transaction tx, Task next) {
     return tx.tasksOf(next.serviceId()).stream()
         .filter(task -> !task.attachments().isEmpty() && !task.state().isTerminal())
-        .anyMatch(
-            task ->
-                task.isDesiredAlive()
-                    ? !Takeovers.predecessors(tx, task).isEmpty()
-                    : PendingStarts.mustBeAwaited(tx, task));
+        .anyMatch(task ->
+            task.isDesiredAlive()
+                ? !Takeovers.predecessors(tx, task).isEmpty()
+                : PendingStarts.mustBeAwaited(tx, task));
   }
 }

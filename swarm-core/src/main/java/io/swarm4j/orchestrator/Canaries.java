@@ -98,12 +98,11 @@ final class Canaries {
    */
   static List<Task> failed(State state, Service service) {
     return service.canarySlots().stream()
-        .flatMap(
-            slot ->
-                tasks(state, service, slot).stream()
-                    .filter(task -> task.desiredState() != TaskState.REMOVE)
-                    .filter(TaskEnds::keepsResult)
-                    .limit(1))
+        .flatMap(slot ->
+            tasks(state, service, slot).stream()
+                .filter(task -> task.desiredState() != TaskState.REMOVE)
+                .filter(TaskEnds::keepsResult)
+                .limit(1))
         .toList();
   }
 
@@ -128,9 +127,8 @@ final class Canaries {
       }
     }
     old.sort(
-        Comparator.comparing(
-                (SlotKey slot) ->
-                    tx.tasksIn(service.id(), slot).stream().anyMatch(Canaries::serves))
+        Comparator.comparing((SlotKey slot) ->
+                tx.tasksIn(service.id(), slot).stream().anyMatch(Canaries::serves))
             .thenComparing(Comparator.reverseOrder()));
     int canaries = service.canarySlots().size();
     int surplus = Math.min(canaries, old.size() + canaries - mode.replicas());

@@ -317,17 +317,16 @@ public final class ControlLoop implements AutoCloseable {
   private void commit(StoreTransaction tx, List<Outcome> taken) {
     store
         .commit(tx)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                taken.forEach(Outcome::answer);
-              } else {
-                taken.forEach(outcome -> outcome.fail(failure));
-              }
-              if (leading && !turnPlanned && hasWork()) {
-                planTurn();
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            taken.forEach(Outcome::answer);
+          } else {
+            taken.forEach(outcome -> outcome.fail(failure));
+          }
+          if (leading && !turnPlanned && hasWork()) {
+            planTurn();
+          }
+        });
   }
 
   private boolean hasWork() {

@@ -101,11 +101,10 @@ final class Dependencies {
     Predicate<Task> settled =
         reached.or(task -> task.state().isTerminal()).or(TaskWaits::isUnschedulable);
     return state.slotsOf(service.id()).stream()
-        .allMatch(
-            slot ->
-                sinceLastLoss(state.tasksIn(service.id(), slot))
-                    .filter(task -> !isBeingRecreated(state, service, task))
-                    .anyMatch(settled));
+        .allMatch(slot ->
+            sinceLastLoss(state.tasksIn(service.id(), slot))
+                .filter(task -> !isBeingRecreated(state, service, task))
+                .anyMatch(settled));
   }
 
   /**
@@ -155,11 +154,10 @@ final class Dependencies {
       case STARTED ->
           tasks.stream()
               .map(Task::state)
-              .anyMatch(
-                  now ->
-                      now == TaskState.STARTING
-                          || now == TaskState.RUNNING
-                          || now == TaskState.COMPLETE);
+              .anyMatch(now ->
+                  now == TaskState.STARTING
+                      || now == TaskState.RUNNING
+                      || now == TaskState.COMPLETE);
       case HEALTHY -> tasks.stream().anyMatch(Dependencies::runs);
       case COMPLETED -> hasCompleted(state, service, tasks);
     };
@@ -204,11 +202,10 @@ final class Dependencies {
     List<SlotKey> slots = List.copyOf(state.slotsOf(service.id()));
     return slots.size() >= Math.max(1, wanted)
         && slots.stream()
-            .allMatch(
-                slot ->
-                    state.tasksIn(service.id(), slot).stream()
-                        .filter(task -> isCurrent(state, service, task))
-                        .anyMatch(task -> isCompletionOf(service, task)));
+            .allMatch(slot ->
+                state.tasksIn(service.id(), slot).stream()
+                    .filter(task -> isCurrent(state, service, task))
+                    .anyMatch(task -> isCompletionOf(service, task)));
   }
 
   /** Checks whether a completion counts. Under Compose, a changed migration must run again. */
@@ -265,10 +262,8 @@ final class Dependencies {
 
   private static boolean asksToEndBefore(Service dependent, Service service) {
     return dependent.spec().task().dependsOn().stream()
-        .anyMatch(
-            dependency ->
-                dependency.stopInReverse()
-                    && dependency.service().equalsIgnoreCase(service.name()));
+        .anyMatch(dependency ->
+            dependency.stopInReverse() && dependency.service().equalsIgnoreCase(service.name()));
   }
 
   /** Checks whether a task has not terminated yet and is on a node that is not down. */

@@ -100,9 +100,8 @@ public final class DependencyGate implements Reconciler {
       touched.stream()
           .map(tx::service)
           .filter(Objects::nonNull)
-          .flatMap(
-              service ->
-                  dependents.getOrDefault(key(service.scope(), service.name()), Set.of()).stream())
+          .flatMap(service ->
+              dependents.getOrDefault(key(service.scope(), service.name()), Set.of()).stream())
           .distinct()
           .forEach(dependent -> review(dependent, tx));
     }

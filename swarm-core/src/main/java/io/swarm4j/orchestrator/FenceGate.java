@@ -53,13 +53,12 @@ final class FenceGate {
   static List<Task> holders(Transaction tx, ServiceId service, SlotKey slot, int iteration) {
     List<Task> holders = new ArrayList<>(tasksOfRemovedSameNameServices(tx, service, slot));
     holders.addAll(tx.tasksIn(service, slot));
-    holders.removeIf(
-        task ->
-            !mayHold(tx, task)
-                || task.desiredState() == TaskState.READY
-                || (task.isDesiredAlive()
-                    && task.serviceId().equals(service)
-                    && task.iteration() != iteration));
+    holders.removeIf(task ->
+        !mayHold(tx, task)
+            || task.desiredState() == TaskState.READY
+            || (task.isDesiredAlive()
+                && task.serviceId().equals(service)
+                && task.iteration() != iteration));
     return holders;
   }
 
@@ -79,11 +78,8 @@ final class FenceGate {
     }
     return tx.in(service.scope()).services().stream()
         .filter(other -> other.isRemoved() && other.name().equalsIgnoreCase(service.name()))
-        .map(
-            other ->
-                hasSameSlots(other, service)
-                    ? tx.tasksIn(other.id(), slot)
-                    : tx.tasksOf(other.id()))
+        .map(other ->
+            hasSameSlots(other, service) ? tx.tasksIn(other.id(), slot) : tx.tasksOf(other.id()))
         .flatMap(List::stream)
         .filter(task -> PendingStarts.mustBeAwaited(tx, task))
         .toList();

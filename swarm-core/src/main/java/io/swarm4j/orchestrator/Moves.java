@@ -223,12 +223,11 @@ final class Moves {
     if (ServiceWrites.isPaused(service)) {
       Takeovers.successors(tx, task).stream()
           .filter(next -> !Takeovers.isMove(next))
-          .forEach(
-              next ->
-                  TaskWrites.remove(
-                      tx,
-                      next,
-                      "the update is paused, and the task's predecessor must leave its node"));
+          .forEach(next ->
+              TaskWrites.remove(
+                  tx,
+                  next,
+                  "the update is paused, and the task's predecessor must leave its node"));
     }
     if (mayBegin(tx, task)) {
       leaving

@@ -153,10 +153,9 @@ public final class OutdatedTasks {
         && state.tasksOn(node.id()).stream()
                 .filter(other -> other.serviceId().equals(service.id()) && other.isDesiredAlive())
                 .filter(other -> !other.state().isBefore(TaskState.ASSIGNED))
-                .filter(
-                    other ->
-                        other.specVersion() == service.specVersion()
-                            || other.slot().compareTo(task.slot()) < 0)
+                .filter(other ->
+                    other.specVersion() == service.specVersion()
+                        || other.slot().compareTo(task.slot()) < 0)
                 .count()
             >= limit;
   }

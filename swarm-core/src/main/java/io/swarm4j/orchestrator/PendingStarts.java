@@ -263,9 +263,8 @@ final class PendingStarts {
   void arm(TaskId task, Set<TaskId> awaited, Instant due, Reason delay) {
     Start start = new Start(task, awaited, control.now(), due, delay);
     starts.put(task, start);
-    awaited.forEach(
-        predecessor ->
-            byPredecessor.computeIfAbsent(predecessor, id -> new LinkedHashSet<>(2)).add(start));
+    awaited.forEach(predecessor ->
+        byPredecessor.computeIfAbsent(predecessor, id -> new LinkedHashSet<>(2)).add(start));
     Duration remaining = Duration.between(control.now(), due);
     if (remaining.isNegative() || remaining.isZero()) {
       start.delayPassed = true;

@@ -187,10 +187,9 @@ public final class Preemption implements Reconciler {
     List<Task> next =
         among.stream()
             .filter(id -> isStillWaiting(tx.task(id)))
-            .filter(
-                id ->
-                    waiting.getOrDefault(id, List.of()).stream()
-                        .noneMatch(victim -> isEnding(tx, victim)))
+            .filter(id ->
+                waiting.getOrDefault(id, List.of()).stream()
+                    .noneMatch(victim -> isEnding(tx, victim)))
             .map(id -> Objects.requireNonNull(tx.task(id)))
             .sorted(Comparator.comparingInt((Task task) -> -priority(tx, task)))
             .limit(MAX_SEARCHES)

@@ -87,12 +87,11 @@ final class ReleaseJobs {
    */
   static boolean areAhead(State state, Service service, Hold hold) {
     return hold.firstRuns().entrySet().stream()
-        .allMatch(
-            first -> {
-              Service job = find(state, service, first.getKey());
-              boolean mayBeEarly = job != null && job.spec().effectiveJob().runsAtOnce();
-              return first.getValue() >= nextRun(job) - (mayBeEarly ? 1 : 0);
-            });
+        .allMatch(first -> {
+          Service job = find(state, service, first.getKey());
+          boolean mayBeEarly = job != null && job.spec().effectiveJob().runsAtOnce();
+          return first.getValue() >= nextRun(job) - (mayBeEarly ? 1 : 0);
+        });
   }
 
   /**

@@ -115,9 +115,8 @@ public final class RestartSupervisor implements Reconciler {
       Set<TaskId> awaited = new LinkedHashSet<>();
       tasks.stream()
           .filter(task -> task != newest)
-          .filter(
-              task ->
-                  PendingStarts.mustBeAwaited(tx, task) || PendingStarts.holdsRoomOf(task, newest))
+          .filter(task ->
+              PendingStarts.mustBeAwaited(tx, task) || PendingStarts.holdsRoomOf(task, newest))
           .forEach(task -> awaited.add(task.id()));
       FenceGate.tasksOfRemovedSameNameServices(tx, service.id(), slot)
           .forEach(task -> awaited.add(task.id()));
@@ -332,13 +331,12 @@ public final class RestartSupervisor implements Reconciler {
       return;
     }
     if (isFinal(tx, service, old)) {
-      moves.forEach(
-          task ->
-              TaskWrites.remove(
-                  tx,
-                  task,
-                  "the task's predecessor has ended, and the restart policy allows no further"
-                      + " task"));
+      moves.forEach(task ->
+          TaskWrites.remove(
+              tx,
+              task,
+              "the task's predecessor has ended, and the restart policy allows no further"
+                  + " task"));
     } else if (old.specVersion() == service.specVersion()) {
       histories
           .of(service.id(), old.slot(), service.specVersion(), old.iteration())

@@ -83,10 +83,9 @@ final class RestartingNodes {
         service.endpoint().ports().stream()
             .anyMatch(port -> port.publishMode() == PublishMode.INGRESS);
     return away.stream()
-        .filter(
-            node ->
-                isPublished
-                    || state.tasksOn(node).stream().anyMatch(task -> isOfOrReaches(task, service)))
+        .filter(node ->
+            isPublished
+                || state.tasksOn(node).stream().anyMatch(task -> isOfOrReaches(task, service)))
         .flatMap(node -> Stream.ofNullable(state.node(node)))
         .findFirst()
         .orElse(null);
@@ -96,10 +95,9 @@ final class RestartingNodes {
     return task.holdsNode()
         && (task.serviceId().equals(service.id())
             || service.endpoint().virtualIps().stream()
-                .anyMatch(
-                    address ->
-                        task.attachments().stream()
-                            .anyMatch(own -> own.network().equals(address.network()))));
+                .anyMatch(address ->
+                    task.attachments().stream()
+                        .anyMatch(own -> own.network().equals(address.network()))));
   }
 
   /**
@@ -110,8 +108,7 @@ final class RestartingNodes {
     return takeover.isMove()
         ? !takeover.startsFirst() && away.contains(takeover.from())
         : earlier.stream()
-            .anyMatch(
-                task ->
-                    task.state() == TaskState.RUNNING && awaitedBy(tx, task.serviceId()) != null);
+            .anyMatch(task ->
+                task.state() == TaskState.RUNNING && awaitedBy(tx, task.serviceId()) != null);
   }
 }

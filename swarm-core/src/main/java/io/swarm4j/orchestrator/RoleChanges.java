@@ -97,19 +97,18 @@ public final class RoleChanges implements Reconciler {
     asked
         .committed()
         .thenCompose(done -> remove.apply(id))
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                asked.after(Duration.ZERO, tx -> demote(tx, id));
-              } else {
-                LOG.warn(
-                    "manager {} could not be removed from the Raft group, so its demotion will be"
-                        + " retried: {}",
-                    id,
-                    failure.getMessage());
-                asked.after(RETRY, tx -> again(tx, id));
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            asked.after(Duration.ZERO, tx -> demote(tx, id));
+          } else {
+            LOG.warn(
+                "manager {} could not be removed from the Raft group, so its demotion will be"
+                    + " retried: {}",
+                id,
+                failure.getMessage());
+            asked.after(RETRY, tx -> again(tx, id));
+          }
+        });
   }
 
   private void again(Transaction tx, NodeId id) {

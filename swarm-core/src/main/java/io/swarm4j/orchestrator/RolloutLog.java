@@ -78,10 +78,8 @@ final class RolloutLog {
    */
   static boolean wasCompleted(Service service) {
     return service.rollouts().stream()
-        .anyMatch(
-            record ->
-                record.toVersion() == service.specVersion()
-                    && record.outcome() == Outcome.COMPLETED);
+        .anyMatch(record ->
+            record.toVersion() == service.specVersion() && record.outcome() == Outcome.COMPLETED);
   }
 
   private static boolean isOpen(RolloutRecord record) {

@@ -48,9 +48,8 @@ final class Scheduling {
       int nodes =
           (int)
               tx.nodes().stream()
-                  .filter(
-                      node ->
-                          !node.mustBeEmpty() && node.spec().availability() == Availability.ACTIVE)
+                  .filter(node ->
+                      !node.mustBeEmpty() && node.spec().availability() == Availability.ACTIVE)
                   .filter(node -> allows(service.spec(), node))
                   .count();
       return new Capacity(nodes, nodes, 0, false);

@@ -22,12 +22,11 @@ final class StandIns {
    */
   static boolean hasOne(State state, Service service, Task task) {
     return state.tasksIn(service.id(), task.slot()).stream()
-        .anyMatch(
-            other ->
-                !other.id().equals(task.id())
-                    && isAtWork(other)
-                    && (other.specVersion() >= task.specVersion()
-                        || !OutdatedTasks.isOutdated(state, service, other)));
+        .anyMatch(other ->
+            !other.id().equals(task.id())
+                && isAtWork(other)
+                && (other.specVersion() >= task.specVersion()
+                    || !OutdatedTasks.isOutdated(state, service, other)));
   }
 
   /**
@@ -53,11 +52,10 @@ final class StandIns {
         inReach.stream().filter(task -> task.status().isReady()).findFirst().orElse(inReach.get(0));
     return slot.stream()
         .filter(task -> !task.id().equals(kept.id()))
-        .filter(
-            task ->
-                present.contains(task)
-                    ? isAtWork(task) || (kept.status().isReady() && isYounger(task, kept))
-                    : isIdle(task) && isYounger(kept, task))
+        .filter(task ->
+            present.contains(task)
+                ? isAtWork(task) || (kept.status().isReady() && isYounger(task, kept))
+                : isIdle(task) && isYounger(kept, task))
         .toList();
   }
 

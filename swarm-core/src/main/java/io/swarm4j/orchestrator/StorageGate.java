@@ -98,9 +98,8 @@ final class StorageGate {
     return FenceLabels.isSingleWriter(spec)
         || tasksOf(state, SingleWriters.services(state), task.scope())
             .filter(other -> other.isDesiredAlive() || !other.state().isTerminal())
-            .anyMatch(
-                other ->
-                    SharedStorage.of(state, other).conflictsWith(SharedStorage.of(state, task)));
+            .anyMatch(other ->
+                SharedStorage.of(state, other).conflictsWith(SharedStorage.of(state, task)));
   }
 
   /** Checks whether a task of the service is a single writer and has not terminated. */

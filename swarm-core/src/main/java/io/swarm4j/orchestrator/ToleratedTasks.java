@@ -113,8 +113,7 @@ final class ToleratedTasks {
   /** Checks whether a task has a named local volume, or can write to a folder of its host. */
   static boolean hasData(Transaction tx, Task task) {
     return tx.specOf(task).task().container().mounts().stream()
-        .anyMatch(
-            mount ->
-                mount.isLocalData() || (mount.type() == Mount.MountType.BIND && !mount.readOnly()));
+        .anyMatch(mount ->
+            mount.isLocalData() || (mount.type() == Mount.MountType.BIND && !mount.readOnly()));
   }
 }

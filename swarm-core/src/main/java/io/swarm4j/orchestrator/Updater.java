@@ -639,13 +639,12 @@ public final class Updater implements Reconciler {
 
     private static String names(Transaction tx, Service service, List<SlotKey> slots) {
       return slots.stream()
-          .map(
-              slot -> {
-                Node node = slot instanceof SlotKey.OnNode on ? tx.node(on.node()) : null;
-                return node == null
-                    ? service.name() + "." + slot
-                    : service.name() + " on " + node.hostname();
-              })
+          .map(slot -> {
+            Node node = slot instanceof SlotKey.OnNode on ? tx.node(on.node()) : null;
+            return node == null
+                ? service.name() + "." + slot
+                : service.name() + " on " + node.hostname();
+          })
           .collect(Collectors.joining(", "));
     }
 

@@ -228,11 +228,10 @@ final class VolumeKeeper implements Reconciler {
    */
   private static boolean isSuperseded(Transaction tx, Task task, Set<TaskId> started) {
     return tx.tasksIn(task.serviceId(), task.slot()).stream()
-        .anyMatch(
-            other ->
-                other.generation() > task.generation()
-                    && started.contains(other.id())
-                    && VolumeClaims.isActive(other));
+        .anyMatch(other ->
+            other.generation() > task.generation()
+                && started.contains(other.id())
+                && VolumeClaims.isActive(other));
   }
 
   private void taskChanged(Transaction tx, @Nullable Task before, Task task, Set<TaskId> started) {

@@ -118,11 +118,10 @@ final class CapacityIsKept implements Invariant {
     return state.tasksOn(node).stream()
         .filter(task -> task.desiredState() == TaskState.READY)
         .filter(task -> task.takeover() != null && !task.takeover().startsFirst())
-        .filter(
-            task ->
-                state.tasksIn(task.serviceId(), task.slot()).stream()
-                    .filter(other -> other.generation() < task.generation())
-                    .anyMatch(other -> other.holdsNode() && node.equals(other.nodeId())))
+        .filter(task ->
+            state.tasksIn(task.serviceId(), task.slot()).stream()
+                .filter(other -> other.generation() < task.generation())
+                .anyMatch(other -> other.holdsNode() && node.equals(other.nodeId())))
         .map(Task::id)
         .collect(Collectors.toSet());
   }
@@ -138,10 +137,9 @@ final class CapacityIsKept implements Invariant {
     return state.tasksOn(node).stream()
         .filter(other -> other.serviceId().equals(task.serviceId()) && NodeLoad.takesRoom(other))
         .filter(other -> other.isDesiredAlive() && !heirs.contains(other.id()))
-        .filter(
-            other ->
-                (placed.contains(task.id()) && !placed.contains(other.id()))
-                    || (limitOf(state, other) > 0 && limitOf(state, other) <= limit))
+        .filter(other ->
+            (placed.contains(task.id()) && !placed.contains(other.id()))
+                || (limitOf(state, other) > 0 && limitOf(state, other) <= limit))
         .count();
   }
 

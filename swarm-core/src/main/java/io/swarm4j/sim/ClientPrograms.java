@@ -78,19 +78,17 @@ final class ClientPrograms {
       SimulatedCallers checks = callers;
       cluster
           .supervision()
-          .onCommit(
-              commit -> {
-                checks.committed(commit);
-                checks.running(environments(cluster));
-              });
+          .onCommit(commit -> {
+            checks.committed(commit);
+            checks.running(environments(cluster));
+          });
       if (!crashes) {
         cluster
             .supervision()
-            .onStart(
-                (machine, task) ->
-                    checks.started(
-                        task.context().env(),
-                        task.exit().thenApply(exit -> exit.code() == 0 && !task.wasAskedToStop())));
+            .onStart((machine, task) ->
+                checks.started(
+                    task.context().env(),
+                    task.exit().thenApply(exit -> exit.code() == 0 && !task.wasAskedToStop())));
       }
     }
   }

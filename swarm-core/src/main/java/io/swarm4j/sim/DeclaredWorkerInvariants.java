@@ -89,10 +89,9 @@ final class DeclaredWorkerInvariants {
     if (cluster.options().parts() instanceof SimulatedApplication application) {
       commit.after().services().stream()
           .filter(service -> !service.isRemoved() && WorkerLabels.isWorker(service.spec()))
-          .forEach(
-              worker ->
-                  checkPause(
-                      commit.after(), worker, application.isPaused(commit.after(), worker.name())));
+          .forEach(worker ->
+              checkPause(
+                  commit.after(), worker, application.isPaused(commit.after(), worker.name())));
     }
     for (Change change : commit.changes()) {
       if (change.before() instanceof Service before

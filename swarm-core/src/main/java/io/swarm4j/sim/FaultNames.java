@@ -98,15 +98,14 @@ final class FaultNames {
 
   /** Prints each warning once, to standard error, because many test suites have no logger. */
   void printWarnings() {
-    remedies.forEach(
-        (target, remedy) -> {
-          if (matched.add(target)) {
-            System.err.println(
-                "swarm4j: warning: a simulated fault names "
-                    + target
-                    + ", which has never matched anything; "
-                    + remedy);
-          }
-        });
+    remedies.forEach((target, remedy) -> {
+      if (matched.add(target)) {
+        System.err.println(
+            "swarm4j: warning: a simulated fault names "
+                + target
+                + ", which has never matched anything; "
+                + remedy);
+      }
+    });
   }
 }

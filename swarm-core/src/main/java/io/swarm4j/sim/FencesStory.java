@@ -220,10 +220,8 @@ final class FencesStory extends Story {
         "remove " + name,
         on(name, (cluster, machine) -> removals.add(cluster.submit(tx -> remove(tx, machine.id)))),
         cluster -> {
-          removals.forEach(
-              removal ->
-                  removal.whenCompleteAsync(
-                      (id, failure) -> replace(cluster, name), cluster.users()));
+          removals.forEach(removal ->
+              removal.whenCompleteAsync((id, failure) -> replace(cluster, name), cluster.users()));
           removals.clear();
         });
   }

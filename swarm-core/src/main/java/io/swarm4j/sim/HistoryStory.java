@@ -179,11 +179,10 @@ final class HistoryStory extends Story {
           Workload.Invocation call = workload.begin(client, true);
           connection
               .perform(call.operation())
-              .whenComplete(
-                  (result, failure) -> {
-                    busy.remove(client, forwarder);
-                    ended(call, result, failure);
-                  });
+              .whenComplete((result, failure) -> {
+                busy.remove(client, forwarder);
+                ended(call, result, failure);
+              });
         }
       }
     }

@@ -165,10 +165,9 @@ final class JobsAreCounted implements Invariant {
         && status.runs().stream()
                 .filter(
                     run -> run.isActive() || !StorageClaims.dependOn(commit.before(), service, run))
-                .filter(
-                    run ->
-                        RequestTable.attemptedBy(commit.before(), service, run) == null
-                            || run.isActive())
+                .filter(run ->
+                    RequestTable.attemptedBy(commit.before(), service, run) == null
+                        || run.isActive())
                 .count()
             > keep) {
       breach.accept(

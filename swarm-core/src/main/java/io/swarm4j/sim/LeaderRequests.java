@@ -93,14 +93,13 @@ final class LeaderRequests {
       leader
           .control()
           .submit(request)
-          .whenComplete(
-              (value, failure) -> {
-                if (failure == null) {
-                  result.complete(value);
-                } else {
-                  result.completeExceptionally(failure);
-                }
-              });
+          .whenComplete((value, failure) -> {
+            if (failure == null) {
+              result.complete(value);
+            } else {
+              result.completeExceptionally(failure);
+            }
+          });
       failIfLost(leader, result);
     } else if (cluster.time().elapsed().compareTo(deadline) >= 0) {
       result.completeExceptionally(

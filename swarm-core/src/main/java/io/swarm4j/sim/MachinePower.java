@@ -77,13 +77,12 @@ final class MachinePower {
     cluster.supervision().follow(machine.name, manager);
     manager
         .store()
-        .onCommit(
-            commit -> {
-              if (manager.isLeading()) {
-                cluster.balancers().committed(machine.name, commit.after());
-                roles.committed(commit);
-              }
-            });
+        .onCommit(commit -> {
+          if (manager.isLeading()) {
+            cluster.balancers().committed(machine.name, commit.after());
+            roles.committed(commit);
+          }
+        });
     manager
         .store()
         .onLeadership(
@@ -249,19 +248,17 @@ final class MachinePower {
     machine.startsAgain = false;
     agent
         .prepareRestart(wait)
-        .whenComplete(
-            (done, refusal) ->
-                cluster
-                    .users()
-                    .execute(
-                        () -> {
-                          if (agent.equals(machine.agent)) {
-                            machine.restarting = false;
-                            if (refusal == null) {
-                              endForRestart(machine);
-                            }
-                          }
-                        }));
+        .whenComplete((done, refusal) ->
+            cluster
+                .users()
+                .execute(() -> {
+                  if (agent.equals(machine.agent)) {
+                    machine.restarting = false;
+                    if (refusal == null) {
+                      endForRestart(machine);
+                    }
+                  }
+                }));
   }
 
   private void endForRestart(SimulatedMachine machine) {

@@ -82,11 +82,10 @@ final class MovesKeepTheirBudget implements Invariant {
    */
   private static boolean isServedByOlderTask(State state, Task task) {
     return state.tasksIn(task.serviceId(), task.slot()).stream()
-        .anyMatch(
-            other ->
-                other.generation() < task.generation()
-                    && other.isDesiredAlive()
-                    && other.status().isReady());
+        .anyMatch(other ->
+            other.generation() < task.generation()
+                && other.isDesiredAlive()
+                && other.status().isReady());
   }
 
   private void noteDeadline(Commit commit, Change change) {

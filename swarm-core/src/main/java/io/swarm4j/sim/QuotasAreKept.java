@@ -51,22 +51,20 @@ final class QuotasAreKept implements Invariant {
         placed.computeIfAbsent(task.scope(), any -> new ArrayList<>()).add(task);
       }
     }
-    placed.forEach(
-        (scope, tasks) -> {
-          for (Resource resource : QuotaAmounts.OF_TASKS) {
-            long quota =
-                Math.max(
-                    quota(commit.before(), scope, resource),
-                    quota(commit.after(), scope, resource));
-            if (quota < Long.MAX_VALUE) {
-              String problem = new Count(commit, false, resource).problem(scope, quota, tasks);
-              if (!problem.isEmpty()
-                  && !new Count(commit, true, resource).problem(scope, quota, tasks).isEmpty()) {
-                breach.accept(problem);
-              }
-            }
+    placed.forEach((scope, tasks) -> {
+      for (Resource resource : QuotaAmounts.OF_TASKS) {
+        long quota =
+            Math.max(
+                quota(commit.before(), scope, resource), quota(commit.after(), scope, resource));
+        if (quota < Long.MAX_VALUE) {
+          String problem = new Count(commit, false, resource).problem(scope, quota, tasks);
+          if (!problem.isEmpty()
+              && !new Count(commit, true, resource).problem(scope, quota, tasks).isEmpty()) {
+            breach.accept(problem);
           }
-        });
+        }
+      }
+    });
   }
 
   /**
@@ -90,15 +88,13 @@ final class QuotasAreKept implements Invariant {
     }
     return state.in(scope).tasks().stream()
         .filter(task -> task.isDesiredAlive() && TaskWaits.isWaitingForQuota(task))
-        .filter(
-            task ->
-                QuotaAmounts.OF_TASKS.stream()
-                    .allMatch(
-                        resource -> {
-                          Count count = new Count(state, state, state, resource);
-                          return count.total(count.holders(state, scope)) + count.amount(task)
-                              <= quota(state, scope, resource);
-                        }))
+        .filter(task ->
+            QuotaAmounts.OF_TASKS.stream()
+                .allMatch(resource -> {
+                  Count count = new Count(state, state, state, resource);
+                  return count.total(count.holders(state, scope)) + count.amount(task)
+                      <= quota(state, scope, resource);
+                }))
         .toList();
   }
 

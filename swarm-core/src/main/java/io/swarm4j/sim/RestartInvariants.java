@@ -115,11 +115,10 @@ final class RestartInvariants {
 
   private static boolean hasRunningPredecessor(View view, Task task) {
     return view.tasksIn(task.serviceId(), task.slot()).stream()
-        .anyMatch(
-            other ->
-                other.generation() < task.generation()
-                    && other.isDesiredAlive()
-                    && other.state() == TaskState.RUNNING);
+        .anyMatch(other ->
+            other.generation() < task.generation()
+                && other.isDesiredAlive()
+                && other.state() == TaskState.RUNNING);
   }
 
   private void checkAssignment(Commit commit, Task task) {

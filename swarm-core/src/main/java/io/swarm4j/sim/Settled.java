@@ -44,12 +44,11 @@ final class Settled {
     }
     cluster
         .revisions()
-        .forEach(
-            (machine, revision) -> {
-              if (revision != view.revision()) {
-                problems.add(machine + " is at revision " + revision + " of " + view.revision());
-              }
-            });
+        .forEach((machine, revision) -> {
+          if (revision != view.revision()) {
+            problems.add(machine + " is at revision " + revision + " of " + view.revision());
+          }
+        });
     Rebalancing rebalancing = view.cluster().rebalancing();
     if (rebalancing != null && rebalancing.isUnderWay() && !waitsForARollout(rebalancing)) {
       problems.add("the rebalancing has not finished: " + rebalancing);

@@ -135,11 +135,10 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   private boolean waitsForAService() {
     return tasks().stream()
         .filter(Task::isDesiredAlive)
-        .anyMatch(
-            task ->
-                task.status().reason() instanceof Reason.Waiting
-                    ? isBlockedIndefinitely(task)
-                    : sparesItsPredecessor(task));
+        .anyMatch(task ->
+            task.status().reason() instanceof Reason.Waiting
+                ? isBlockedIndefinitely(task)
+                : sparesItsPredecessor(task));
   }
 
   /**
@@ -150,11 +149,9 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     return task.state() == TaskState.READY
         && !Takeovers.predecessors(state, task).isEmpty()
         && state.specOf(task).task().dependsOn().stream()
-            .anyMatch(
-                other ->
-                    !satisfiesDependency(
-                        state.in(service.scope()).serviceNamed(other.service()),
-                        other.condition()));
+            .anyMatch(other ->
+                !satisfiesDependency(
+                    state.in(service.scope()).serviceNamed(other.service()), other.condition()));
   }
 
   private boolean isOld(Task task) {

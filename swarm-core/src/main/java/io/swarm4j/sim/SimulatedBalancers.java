@@ -110,12 +110,11 @@ final class SimulatedBalancers {
 
   private void broadcast() {
     broadcastPlanned = false;
-    balancers.forEach(
-        (machine, balancer) -> {
-          if (balancer.inTouch && balancer.seen.revision() < newest.revision()) {
-            balancer.seen = newest;
-          }
-        });
+    balancers.forEach((machine, balancer) -> {
+      if (balancer.inTouch && balancer.seen.revision() < newest.revision()) {
+        balancer.seen = newest;
+      }
+    });
     settle();
   }
 
@@ -129,20 +128,19 @@ final class SimulatedBalancers {
     if (from == null) {
       return;
     }
-    balancers.forEach(
-        (machine, balancer) -> {
-          boolean inTouch = isUp.test(machine) && network.connects(from, machine);
-          if (inTouch && !balancer.inTouch) {
-            balancer.expiry.cancel();
-            balancer.expired = false;
-            // Clears the load balancer's copy of the swarm's state, because it has just reconnected
-            // to the leader. It serves clients again only after it has received the current state.
-            balancer.seen = View.EMPTY;
-          } else if (!inTouch && balancer.inTouch) {
-            balancer.expiry = loop.schedule(LEASE, () -> expire(balancer));
-          }
-          balancer.inTouch = inTouch;
-        });
+    balancers.forEach((machine, balancer) -> {
+      boolean inTouch = isUp.test(machine) && network.connects(from, machine);
+      if (inTouch && !balancer.inTouch) {
+        balancer.expiry.cancel();
+        balancer.expired = false;
+        // Clears the load balancer's copy of the swarm's state, because it has just reconnected
+        // to the leader. It serves clients again only after it has received the current state.
+        balancer.seen = View.EMPTY;
+      } else if (!inTouch && balancer.inTouch) {
+        balancer.expiry = loop.schedule(LEASE, () -> expire(balancer));
+      }
+      balancer.inTouch = inTouch;
+    });
     planBroadcast();
     settle();
   }
@@ -197,17 +195,16 @@ final class SimulatedBalancers {
    */
   List<String> serving(TaskId task) {
     List<String> serving = new ArrayList<>();
-    balancers.forEach(
-        (machine, balancer) -> {
-          Task known = balancer.expired ? null : balancer.seen.task(task);
-          if (known != null
-              && (balancer.inTouch || balancer.seen.revision() >= restoredAt)
-              && known.isDesiredAlive()
-              && known.state() == TaskState.RUNNING
-              && isUp.test(machine)) {
-            serving.add(machine);
-          }
-        });
+    balancers.forEach((machine, balancer) -> {
+      Task known = balancer.expired ? null : balancer.seen.task(task);
+      if (known != null
+          && (balancer.inTouch || balancer.seen.revision() >= restoredAt)
+          && known.isDesiredAlive()
+          && known.state() == TaskState.RUNNING
+          && isUp.test(machine)) {
+        serving.add(machine);
+      }
+    });
     return serving;
   }
 }

@@ -115,12 +115,11 @@ public final class SimulatedCluster implements AutoCloseable {
     machines.all().forEach(power::startManager);
     await(() -> leader() != null, START_LIMIT, "a leader");
     join(
-        submit(
-            tx -> {
-              tx.put(new Cluster(ids.cluster(), Meta.NEW, options.cluster()));
-              options.parts().bootstrap(tx, ids);
-              return null;
-            }));
+        submit(tx -> {
+          tx.put(new Cluster(ids.cluster(), Meta.NEW, options.cluster()));
+          options.parts().bootstrap(tx, ids);
+          return null;
+        }));
     options.workerNames().forEach(name -> machines.add(name, NodeRole.WORKER));
     join(submit(this::enlist));
     machines.all().forEach(power::startNode);
@@ -171,11 +170,10 @@ public final class SimulatedCluster implements AutoCloseable {
   private boolean allReady() {
     View view = view();
     return machines.all().stream()
-        .allMatch(
-            machine -> {
-              Node node = view.node(machine.id);
-              return node != null && node.status().state() == NodeState.READY;
-            });
+        .allMatch(machine -> {
+          Node node = view.node(machine.id);
+          return node != null && node.status().state() == NodeState.READY;
+        });
   }
 
   /** Returns the virtual time on which the swarm runs. */
@@ -284,10 +282,9 @@ public final class SimulatedCluster implements AutoCloseable {
         .map(machine -> machine.manager)
         .filter(Objects::nonNull)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new UnavailableException(
-                    "no manager of the simulated swarm is running; power one on first"));
+        .orElseThrow(() ->
+            new UnavailableException(
+                "no manager of the simulated swarm is running; power one on first"));
   }
 
   /**
@@ -425,14 +422,13 @@ public final class SimulatedCluster implements AutoCloseable {
     machines.identify(machine, ids.node());
     note("machine " + name + " is added");
     return submit(tx -> tx.put(newNode(machine, labels)).id())
-        .whenComplete(
-            (node, failure) -> {
-              if (failure == null) {
-                power.startNode(machine);
-              } else {
-                machines.remove(machine);
-              }
-            });
+        .whenComplete((node, failure) -> {
+          if (failure == null) {
+            power.startNode(machine);
+          } else {
+            machines.remove(machine);
+          }
+        });
   }
 
   /**
@@ -457,12 +453,11 @@ public final class SimulatedCluster implements AutoCloseable {
               }
               return name;
             })
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                users.execute(() -> forget(name));
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            users.execute(() -> forget(name));
+          }
+        });
   }
 
   /**

@@ -337,11 +337,10 @@ final class SimulatedConsensus {
     while (!inFlight.isEmpty() && inFlight.peek().committedAt <= now) {
       Proposal head = inFlight.remove();
       items.add(term, head.entry);
-      head.proposer.loop.execute(
-          () -> {
-            deliver(head.proposer, items.end());
-            head.proposer.answer(head);
-          });
+      head.proposer.loop.execute(() -> {
+        deliver(head.proposer, items.end());
+        head.proposer.answer(head);
+      });
     }
     voters.all().forEach(this::replicateTo);
   }
@@ -474,13 +473,12 @@ final class SimulatedConsensus {
     leader = next;
     long newTerm = ++term;
     items.beginTerm(newTerm);
-    next.loop.execute(
-        () -> {
-          if (leader == next && term == newTerm) {
-            deliver(next, items.end());
-            next.gain(newTerm);
-          }
-        });
+    next.loop.execute(() -> {
+      if (leader == next && term == newTerm) {
+        deliver(next, items.end());
+        next.gain(newTerm);
+      }
+    });
     if (old != null && old != next) {
       notifyDeposed(old);
     }
@@ -519,12 +517,11 @@ final class SimulatedConsensus {
     loop.schedule(
         patience,
         () ->
-            old.loop.execute(
-                () -> {
-                  if (old != leader) {
-                    old.lose();
-                  }
-                }));
+            old.loop.execute(() -> {
+              if (old != leader) {
+                old.lose();
+              }
+            }));
   }
 
   void snapshotAtNextCommit() {

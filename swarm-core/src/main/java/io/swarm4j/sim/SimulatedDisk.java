@@ -42,10 +42,9 @@ final class SimulatedDisk {
   void delete(@Nullable ScopeId scope, String name) {
     volumes
         .keySet()
-        .removeIf(
-            volume ->
-                Objects.equals(volume.scope(), scope)
-                    && (name.isEmpty() || volume.name().equals(name)));
+        .removeIf(volume ->
+            Objects.equals(volume.scope(), scope)
+                && (name.isEmpty() || volume.name().equals(name)));
   }
 
   /** Returns a runtime that reports and deletes the volumes of this disk. */

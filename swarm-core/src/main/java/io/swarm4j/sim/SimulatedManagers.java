@@ -65,15 +65,13 @@ record SimulatedManagers(
       this.peer =
           manager
               .dispatcher()
-              .accept(
-                  message ->
-                      down.send(
-                          () -> {
-                            if (!hungUp && connected.getAsBoolean() && machine.id.equals(node)) {
-                              wire.accept(machine, message);
-                              receiver.accept(message);
-                            }
-                          }));
+              .accept(message ->
+                  down.send(() -> {
+                    if (!hungUp && connected.getAsBoolean() && machine.id.equals(node)) {
+                      wire.accept(machine, message);
+                      receiver.accept(message);
+                    }
+                  }));
     }
 
     @Override
@@ -110,14 +108,13 @@ record SimulatedManagers(
     @Override
     public void close() {
       hungUp = true;
-      up.send(
-          () -> {
-            Dispatcher.Peer open = peer;
-            peer = null;
-            if (open != null) {
-              open.closed();
-            }
-          });
+      up.send(() -> {
+        Dispatcher.Peer open = peer;
+        peer = null;
+        if (open != null) {
+          open.closed();
+        }
+      });
     }
   }
 }

@@ -229,10 +229,9 @@ final class SimulatedMember implements Formation.Member {
     long caller = instance;
     SimulatedMember other = all.at(address);
     if (other == null || other.otherSecret != otherSecret) {
-      return later(
-          () -> {
-            throw new UnavailableException("no member answers at " + address);
-          });
+      return later(() -> {
+        throw new UnavailableException("no member answers at " + address);
+      });
     }
     SimulatedNetwork.Channel back = cluster.network().channel(other.name(), name());
     CompletableFuture<T> answer = new CompletableFuture<>();
@@ -244,24 +243,22 @@ final class SimulatedMember implements Formation.Member {
           Objects.requireNonNull(other.formation).greetedBy(caller);
           request
               .apply(other)
-              .whenComplete(
-                  (value, failure) -> {
-                    Runnable end =
-                        failure == null ? () -> answer.complete(value) : fail.apply("refused");
-                    back.send(() -> own.execute(end));
-                  });
+              .whenComplete((value, failure) -> {
+                Runnable end =
+                    failure == null ? () -> answer.complete(value) : fail.apply("refused");
+                back.send(() -> own.execute(end));
+              });
         };
     cluster
         .network()
         .channel(name(), other.name())
-        .send(
-            () -> {
-              if (other.loop == null) {
-                back.send(() -> own.execute(fail.apply("connection refused")));
-              } else {
-                other.loop.execute(serve);
-              }
-            });
+        .send(() -> {
+          if (other.loop == null) {
+            back.send(() -> own.execute(fail.apply("connection refused")));
+          } else {
+            other.loop.execute(serve);
+          }
+        });
     return answer;
   }
 
@@ -282,11 +279,10 @@ final class SimulatedMember implements Formation.Member {
   }
 
   private CompletionStage<?> step(Runnable work) {
-    return later(
-        () -> {
-          work.run();
-          return disk;
-        });
+    return later(() -> {
+      work.run();
+      return disk;
+    });
   }
 
   @Override
@@ -304,17 +300,17 @@ final class SimulatedMember implements Formation.Member {
 
   private CompletionStage<?> enter(Disk entering, Runnable becomeVoter) {
     disk = entering;
-    return step(() -> {
-          becomeVoter.run();
-          startManager();
-        })
+    return step(
+            () -> {
+              becomeVoter.run();
+              startManager();
+            })
         .thenCompose(voter -> step(() -> disk = disk.in(Phase.FORMING)))
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                empty();
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            empty();
+          }
+        });
   }
 
   private void empty() {

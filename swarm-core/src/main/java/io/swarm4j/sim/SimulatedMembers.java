@@ -365,15 +365,14 @@ final class SimulatedMembers {
     SimulatedMachine machine = claimant.machine;
     return Objects.requireNonNull(leader.machine.manager)
         .control()
-        .submit(
-            tx ->
-                Optional.ofNullable(
-                    MemberReplacement.claim(
-                        tx,
-                        leader.list(),
-                        machine.address,
-                        machine.name,
-                        spec -> node(tx, machine, spec))))
+        .submit(tx ->
+            Optional.ofNullable(
+                MemberReplacement.claim(
+                    tx,
+                    leader.list(),
+                    machine.address,
+                    machine.name,
+                    spec -> node(tx, machine, spec))))
         .thenApply(node -> new Disk(Phase.ENTERING, swarm, node.orElseThrow().id()));
   }
 

@@ -46,17 +46,16 @@ final class SimulatedRoles {
   void committed(Commit commit) {
     commit
         .changes()
-        .forEach(
-            change -> {
-              if (change.before() instanceof Node before
-                  && change.after() instanceof Node after
-                  && before.role() != after.role()) {
-                String name = cluster.machineOf(after.id());
-                if (name != null) {
-                  follow(cluster.machine(name));
-                }
-              }
-            });
+        .forEach(change -> {
+          if (change.before() instanceof Node before
+              && change.after() instanceof Node after
+              && before.role() != after.role()) {
+            String name = cluster.machineOf(after.id());
+            if (name != null) {
+              follow(cluster.machine(name));
+            }
+          }
+        });
   }
 
   /**

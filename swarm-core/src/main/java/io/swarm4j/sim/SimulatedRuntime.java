@@ -290,11 +290,10 @@ public final class SimulatedRuntime implements Runtime {
    */
   @Override
   public void close() {
-    loop.execute(
-        () -> {
-          closed = true;
-          List.copyOf(containers.values()).forEach(SimulatedContainer::remove);
-        });
+    loop.execute(() -> {
+      closed = true;
+      List.copyOf(containers.values()).forEach(SimulatedContainer::remove);
+    });
   }
 
   /**

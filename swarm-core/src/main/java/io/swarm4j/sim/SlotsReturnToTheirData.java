@@ -157,11 +157,10 @@ final class SlotsReturnToTheirData implements Invariant {
     }
     return state.specOf(task).task().container().mounts().stream()
         .filter(mount -> mount.isLocalData() && !mount.readOnly())
-        .filter(
-            mount ->
-                SharedStorage.isDeclared(state.specOf(task), mount)
-                    ? mount.driverOptions().isEmpty() && TaskGrants.areStored(state)
-                    : !SharedStorage.isNetworkVolume(mount))
+        .filter(mount ->
+            SharedStorage.isDeclared(state.specOf(task), mount)
+                ? mount.driverOptions().isEmpty() && TaskGrants.areStored(state)
+                : !SharedStorage.isNetworkVolume(mount))
         .map(mount -> String.valueOf(mount.source()).replace("{{.Task.Slot}}", slot.toString()))
         .filter(volume -> !volume.contains("{{") && !isFollowedByJob(state, task, volume))
         .map(volume -> new Data(task.scope(), state.specOf(task).name(), slot, volume))

@@ -67,17 +67,15 @@ final class TenantsStory extends Story {
   private static void liftQuotas(SimulatedCluster cluster) {
     cluster
         .requests()
-        .ofUser(
-            tx -> {
-              tx.scopes().forEach(scope -> tx.put(scope.withQuota(ScopeQuota.NONE)));
-              return true;
-            })
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                cluster.users().schedule(Duration.ofSeconds(5), () -> liftQuotas(cluster));
-              }
-            });
+        .ofUser(tx -> {
+          tx.scopes().forEach(scope -> tx.put(scope.withQuota(ScopeQuota.NONE)));
+          return true;
+        })
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            cluster.users().schedule(Duration.ofSeconds(5), () -> liftQuotas(cluster));
+          }
+        });
   }
 
   private void step(String scope, String name, int number) {

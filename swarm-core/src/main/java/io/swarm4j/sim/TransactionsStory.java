@@ -149,11 +149,10 @@ final class TransactionsStory extends Story {
                   Objects.requireNonNull(machine.reads)));
         }
       }
-      gone.forEach(
-          (forwarder, program) -> {
-            programs.remove(forwarder);
-            program.close();
-          });
+      gone.forEach((forwarder, program) -> {
+        programs.remove(forwarder);
+        program.close();
+      });
       check(Set.of(), false);
       cluster.users().schedule(POLL_INTERVAL, this::poll);
     }

@@ -254,11 +254,10 @@ public final class Users {
           Node node = tx.node(cluster.node(machine));
           boolean others =
               tx.nodes().stream()
-                  .anyMatch(
-                      other ->
-                          other.spec().role() == NodeRole.MANAGER
-                              && other.role() == NodeRole.MANAGER
-                              && !other.equals(node));
+                  .anyMatch(other ->
+                      other.spec().role() == NodeRole.MANAGER
+                          && other.role() == NodeRole.MANAGER
+                          && !other.equals(node));
           if (node != null && others) {
             tx.put(node.withSpec(node.spec().withRole(role)));
           }
@@ -269,16 +268,14 @@ public final class Users {
     cluster.note("users: " + what);
     cluster
         .requests()
-        .ofUser(
-            tx -> {
-              request.accept(tx);
-              return what;
-            })
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                cluster.note("users: " + what + " failed: " + failure.getMessage());
-              }
-            });
+        .ofUser(tx -> {
+          request.accept(tx);
+          return what;
+        })
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            cluster.note("users: " + what + " failed: " + failure.getMessage());
+          }
+        });
   }
 }

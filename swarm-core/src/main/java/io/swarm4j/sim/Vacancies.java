@@ -65,9 +65,8 @@ record Vacancies(State state, Service service) {
             .filter(node -> takes(node) && spec.task().placement().allows(node))
             .filter(node -> isOpenTo(slot, spec, node.id()) && !hasPendingHandover(node.id()))
             .filter(node -> hasNeighborsFor(spec, node.id(), gone))
-            .anyMatch(
-                node ->
-                    NodeLoad.without(state, node.id(), gone).hasRoomFor(service.id(), spec, node));
+            .anyMatch(node ->
+                NodeLoad.without(state, node.id(), gone).hasRoomFor(service.id(), spec, node));
   }
 
   private static boolean isOrdinary(TaskSpec spec) {

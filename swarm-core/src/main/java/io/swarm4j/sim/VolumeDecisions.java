@@ -26,10 +26,8 @@ final class VolumeDecisions {
             .map(task -> view.specOf(task).name())
             .distinct()
             .toList();
-    services.forEach(
-        name ->
-            Users.update(
-                cluster, name, spec -> spec.withLabel("swarm4j.moves.local-data", "prefers")));
+    services.forEach(name ->
+        Users.update(cluster, name, spec -> spec.withLabel("swarm4j.moves.local-data", "prefers")));
     return !services.isEmpty();
   }
 

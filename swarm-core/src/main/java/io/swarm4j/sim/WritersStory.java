@@ -204,9 +204,8 @@ final class WritersStory extends Story {
     Service service = view.serviceNamed(name);
     List<Task> tasks = service == null ? List.of() : view.tasksOf(service.id());
     return cluster.machines().stream()
-        .filter(
-            machine ->
-                tasks.stream().anyMatch(task -> cluster.runtime(machine).isRunning(task.id())))
+        .filter(machine ->
+            tasks.stream().anyMatch(task -> cluster.runtime(machine).isRunning(task.id())))
         .toList();
   }
 

@@ -179,12 +179,11 @@ public final class ChangeFeed implements AutoCloseable {
     ChangeFeed merged = new ChangeFeed();
     Object order = new Object();
     for (Store replica : replicas) {
-      replica.onCommit(
-          commit -> {
-            synchronized (order) {
-              merged.publishIfNew(commit);
-            }
-          });
+      replica.onCommit(commit -> {
+        synchronized (order) {
+          merged.publishIfNew(commit);
+        }
+      });
     }
     return merged;
   }

@@ -185,12 +185,11 @@ public final class Store implements AutoCloseable {
     inFlight.add(pending);
     head = result;
     propose(entry)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                onLoop(() -> onProposalFailed(pending, failure));
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            onLoop(() -> onProposalFailed(pending, failure));
+          }
+        });
     return pending.done;
   }
 
@@ -208,10 +207,8 @@ public final class Store implements AutoCloseable {
           "revision {} was not committed: {}", pending.entry.revision(), Failures.message(failure));
       LOG.debug("the commit failed with this exception", failure);
       List<Pending> tail = dropTail();
-      tail.forEach(
-          dropped ->
-              dropped.done.completeExceptionally(
-                  new UnavailableException(OUTCOME_UNKNOWN, failure)));
+      tail.forEach(dropped ->
+          dropped.done.completeExceptionally(new UnavailableException(OUTCOME_UNKNOWN, failure)));
       if (leading) {
         stepDown();
       }
@@ -308,11 +305,10 @@ public final class Store implements AutoCloseable {
       return;
     }
     queuedCallbacks.incrementAndGet();
-    loop.execute(
-        () -> {
-          queuedCallbacks.decrementAndGet();
-          told.run();
-        });
+    loop.execute(() -> {
+      queuedCallbacks.decrementAndGet();
+      told.run();
+    });
   }
 
   private void onLoop(Runnable task) {
@@ -337,12 +333,11 @@ public final class Store implements AutoCloseable {
 
     @Override
     public void restore(View state) {
-      inOrder(
-          () -> {
-            committed = state;
-            head = state;
-            feed.restart(state.revision());
-          });
+      inOrder(() -> {
+        committed = state;
+        head = state;
+        feed.restart(state.revision());
+      });
     }
 
     @Override
@@ -355,24 +350,22 @@ public final class Store implements AutoCloseable {
       if (LogStoppedException.resumes(failure)) {
         failure = null;
       }
-      inOrder(
-          () -> {
-            newestTerm = Math.max(newestTerm, term);
-            leadershipListeners.forEach(Leadership::termBegan);
-          });
+      inOrder(() -> {
+        newestTerm = Math.max(newestTerm, term);
+        leadershipListeners.forEach(Leadership::termBegan);
+      });
     }
 
     @Override
     public void leadershipGained(long newTerm) {
-      inOrder(
-          () -> {
-            loseLeadership();
-            newestTerm = Math.max(newestTerm, newTerm);
-            ledTerm = newTerm;
-            leading = true;
-            counts = counts.elected();
-            leadershipListeners.forEach(Leadership::gained);
-          });
+      inOrder(() -> {
+        loseLeadership();
+        newestTerm = Math.max(newestTerm, newTerm);
+        ledTerm = newTerm;
+        leading = true;
+        counts = counts.elected();
+        leadershipListeners.forEach(Leadership::gained);
+      });
     }
 
     @Override

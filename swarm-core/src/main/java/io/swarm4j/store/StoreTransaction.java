@@ -434,9 +434,8 @@ public final class StoreTransaction extends StateReader implements Transaction {
   static View past(Tables later, long revision, Map<Id, Optional<StoreObject>> differing) {
     StoreTransaction tx =
         new StoreTransaction(later.withoutPayloads(), revision, Instant.EPOCH, Integer.MAX_VALUE);
-    differing.forEach(
-        (id, then) ->
-            then.ifPresentOrElse(object -> tx.write(object, tx.object(id)), () -> tx.delete(id)));
+    differing.forEach((id, then) ->
+        then.ifPresentOrElse(object -> tx.write(object, tx.object(id)), () -> tx.delete(id)));
     return tx.result(Chronicle.EMPTY);
   }
 

@@ -185,22 +185,20 @@ final class TaskTable implements TaskIndex {
    * afterwards.
    */
   Frozen freeze() {
-    openSlots.forEach(
-        (service, editor) -> {
-          if (editor.isEmpty()) {
-            slots.remove(service);
-          } else {
-            slots.put(service, editor.freeze());
-          }
-        });
-    openNodes.forEach(
-        (node, editor) -> {
-          if (editor.isEmpty()) {
-            onNode.remove(node);
-          } else {
-            onNode.put(node, editor.freeze());
-          }
-        });
+    openSlots.forEach((service, editor) -> {
+      if (editor.isEmpty()) {
+        slots.remove(service);
+      } else {
+        slots.put(service, editor.freeze());
+      }
+    });
+    openNodes.forEach((node, editor) -> {
+      if (editor.isEmpty()) {
+        onNode.remove(node);
+      } else {
+        onNode.put(node, editor.freeze());
+      }
+    });
     // Discards the mutable editors of the per-service and per-node maps, whose contents were just
     // saved. The next savepoint then has to save only the services and nodes that are written from
     // now on.

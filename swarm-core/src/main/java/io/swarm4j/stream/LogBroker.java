@@ -53,11 +53,10 @@ public final class LogBroker {
    */
   public LogSubscription read(LogSource source, LogQuery query, LogReceiver receiver) {
     LogReading reading = new LogReading(loop, streams, views, source, query, receiver);
-    loop.execute(
-        () -> {
-          View view = views.get();
-          reading.begin(view, query.follow() ? follow(reading, view) : () -> {});
-        });
+    loop.execute(() -> {
+      View view = views.get();
+      reading.begin(view, query.follow() ? follow(reading, view) : () -> {});
+    });
     return reading;
   }
 

@@ -291,11 +291,10 @@ final class LogReading implements LogSubscription, HeapUse {
   private void pumpSoon() {
     if (!pumping) {
       pumping = true;
-      loop.execute(
-          () -> {
-            pumping = false;
-            pump();
-          });
+      loop.execute(() -> {
+        pumping = false;
+        pump();
+      });
     }
   }
 
@@ -443,11 +442,10 @@ final class LogReading implements LogSubscription, HeapUse {
       addDemand(lines);
       return;
     }
-    loop.execute(
-        () -> {
-          addDemand(lines);
-          pump();
-        });
+    loop.execute(() -> {
+      addDemand(lines);
+      pump();
+    });
   }
 
   private void addDemand(long lines) {
@@ -456,15 +454,14 @@ final class LogReading implements LogSubscription, HeapUse {
 
   @Override
   public void close() {
-    loop.execute(
-        () -> {
-          if (!closed) {
-            closed = true;
-            wake.cancel();
-            close(watch);
-            feeds.values().forEach(LogFeed::finish);
-          }
-        });
+    loop.execute(() -> {
+      if (!closed) {
+        closed = true;
+        wake.cancel();
+        close(watch);
+        feeds.values().forEach(LogFeed::finish);
+      }
+    });
   }
 
   private static void close(@Nullable AutoCloseable watch) {

@@ -308,14 +308,13 @@ class AgentSessionTest {
       Duration spread, int queuedSeconds, long from, long to) {
     manager.spread = spread;
     List<Long> waits =
-        waitsAfter(
-            () -> {
-              manager.answers = false;
-              manager.agent.disconnect();
-              manager.passSeconds(queuedSeconds);
-              manager.answers = true;
-              manager.hangUp.run();
-            });
+        waitsAfter(() -> {
+          manager.answers = false;
+          manager.agent.disconnect();
+          manager.passSeconds(queuedSeconds);
+          manager.answers = true;
+          manager.hangUp.run();
+        });
     assertThat(Collections.max(waits)).isBetween(from, to);
   }
 

@@ -32,14 +32,13 @@ class NetProbeTest {
   private static ProbeResult get(Duration timeout, Manner manner) throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, HERE)) {
       Thread thread =
-          new Thread(
-              () -> {
-                try (Socket socket = server.accept()) {
-                  manner.with(socket);
-                } catch (Exception gone) {
-                  // The probe has closed the connection.
-                }
-              });
+          new Thread(() -> {
+            try (Socket socket = server.accept()) {
+              manner.with(socket);
+            } catch (Exception gone) {
+              // The probe has closed the connection.
+            }
+          });
       thread.start();
       ProbeResult result = NetProbe.http(HERE, server.getLocalPort(), "/", timeout);
       thread.join(); // The server stays open, because the thread may not have accepted yet.

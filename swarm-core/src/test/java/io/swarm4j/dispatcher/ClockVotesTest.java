@@ -43,21 +43,19 @@ class ClockVotesTest {
     NodeStatus ready = new NodeStatus(NodeState.READY, "", "", Instant.EPOCH);
     NodeSpec spec = NodeSpec.of(NodeRole.MANAGER);
     for (NodeId id : List.of(A, B, C)) {
-      write(
-          tx ->
-              tx.put(
-                  new Node(
-                      id, Meta.NEW, spec, NodeDescription.UNKNOWN, ready, NodeRole.MANAGER, null)));
+      write(tx ->
+          tx.put(
+              new Node(
+                  id, Meta.NEW, spec, NodeDescription.UNKNOWN, ready, NodeRole.MANAGER, null)));
     }
   }
 
   private void write(Consumer<StoreTransaction> work) {
-    clock.execute(
-        () -> {
-          StoreTransaction tx = store.begin();
-          work.accept(tx);
-          var unused = store.commit(tx);
-        });
+    clock.execute(() -> {
+      StoreTransaction tx = store.begin();
+      work.accept(tx);
+      var unused = store.commit(tx);
+    });
     time.settle();
   }
 

@@ -36,12 +36,11 @@ class DeadLeaderTest {
   private Task task;
 
   private void elect(@Nullable Duration failover) {
-    swarm.write(
-        tx ->
-            tx.put(
-                tx.cluster()
-                    .withFeatureLevel(FeatureLevel.LATEST)
-                    .withSpec(tx.cluster().spec().withFailover(failover))));
+    swarm.write(tx ->
+        tx.put(
+            tx.cluster()
+                .withFeatureLevel(FeatureLevel.LATEST)
+                .withSpec(tx.cluster().spec().withFailover(failover))));
     swarm.passSeconds(60); // Let the leases of the previous timing expire.
     former = swarm.join().id;
     swarm.write(tx -> tx.put(tx.node(former).withManager(new Node.ManagerStatus(true, true, ""))));

@@ -44,11 +44,10 @@ class DispatcherTest {
     assertThat(node.assignments()).as("its own report is no news").hasSize(2);
     swarm.desire(task, TaskState.SHUTDOWN);
     assertThat(node.desired(task)).isEqualTo(TaskState.SHUTDOWN);
-    swarm.write(
-        tx -> {
-          tx.delete(task.id());
-          return null;
-        });
+    swarm.write(tx -> {
+      tx.delete(task.id());
+      return null;
+    });
 
     assertThat(node.lastAssignments().removals()).containsExactly(task.id());
     assertThat(node.assignments())
@@ -70,13 +69,12 @@ class DispatcherTest {
   void changesOfOneTurnGoOutInOneMessage() {
     FakeNode node = swarm.join();
 
-    swarm.write(
-        tx -> {
-          for (int i = 0; i < 50; i++) {
-            tx.put(swarm.newTask(node.id, TaskState.ASSIGNED));
-          }
-          return null;
-        });
+    swarm.write(tx -> {
+      for (int i = 0; i < 50; i++) {
+        tx.put(swarm.newTask(node.id, TaskState.ASSIGNED));
+      }
+      return null;
+    });
 
     assertThat(node.assignments()).hasSize(2);
     assertThat(node.lastAssignments().updates()).hasSize(50);

@@ -91,11 +91,10 @@ class ErrorsOfOlderNodesTest {
   @Test
   void onlyKnownCausesRemainOnceTheSecretIsGoneOrAnotherOne() {
     Task task = stored(failed(ERROR, new Reason.StartFailed(ERROR)));
-    swarm.write(
-        tx -> {
-          tx.delete(secret.id());
-          return null;
-        });
+    swarm.write(tx -> {
+      tx.delete(secret.id());
+      return null;
+    });
     assertThat(Relocation.remark(swarm.store.view(), task))
         .isEqualTo("Invalid environment variable");
 

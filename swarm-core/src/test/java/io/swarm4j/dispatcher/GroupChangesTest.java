@@ -21,10 +21,8 @@ class GroupChangesTest {
 
   private FakeNode join(boolean hasFailover) {
     if (hasFailover) {
-      swarm.write(
-          tx ->
-              tx.put(
-                  tx.cluster().withSpec(tx.cluster().spec().withFailover(Duration.ofSeconds(5)))));
+      swarm.write(tx ->
+          tx.put(tx.cluster().withSpec(tx.cluster().spec().withFailover(Duration.ofSeconds(5)))));
     }
     return swarm.join();
   }

@@ -86,10 +86,8 @@ class LeasesTest {
   void setUp() {
     swarm.service(
         ServiceSpec.of("web", "nginx").withDisconnect(new DisconnectPolicy.Fence(Duration.ZERO)));
-    swarm.write(
-        tx ->
-            tx.put(
-                tx.cluster().withSpec(tx.cluster().spec().withFailover(Duration.ofSeconds(20)))));
+    swarm.write(tx ->
+        tx.put(tx.cluster().withSpec(tx.cluster().spec().withFailover(Duration.ofSeconds(20)))));
     swarm.passSeconds(60);
     node = swarm.newNode();
     original = new Process();
@@ -154,11 +152,10 @@ class LeasesTest {
 
   @Test
   void theTaskOfARemovedNodeEndsWithItsLease() {
-    swarm.write(
-        tx -> {
-          tx.delete(node);
-          return node;
-        });
+    swarm.write(tx -> {
+      tx.delete(node);
+      return node;
+    });
 
     swarm.passSeconds(10);
     assertThat(stored().state()).isEqualTo(TaskState.ASSIGNED);
@@ -168,11 +165,10 @@ class LeasesTest {
 
   @Test
   void forcedRemovalOrphansAFencedTaskImmediatelyAndRecordsTheReason() {
-    swarm.write(
-        tx -> {
-          Orphans.orphanAll(tx, node, "removed");
-          return node;
-        });
+    swarm.write(tx -> {
+      Orphans.orphanAll(tx, node, "removed");
+      return node;
+    });
 
     assertThat(stored().state()).isEqualTo(TaskState.ORPHANED);
     assertThat(stored().status().reason()).asString().contains("by force");
@@ -203,9 +199,8 @@ class LeasesTest {
   }
 
   private void shortenFailover() {
-    swarm.write(
-        tx ->
-            tx.put(tx.cluster().withSpec(tx.cluster().spec().withFailover(Duration.ofSeconds(2)))));
+    swarm.write(tx ->
+        tx.put(tx.cluster().withSpec(tx.cluster().spec().withFailover(Duration.ofSeconds(2)))));
   }
 
   private void store(FormerLeases former) {

@@ -59,11 +59,10 @@ class NodeReachTest {
     assertThat(stranger.refusals()).containsExactly("node not registered");
 
     FakeNode node = swarm.join();
-    swarm.write(
-        tx -> {
-          tx.delete(node.id);
-          return null;
-        });
+    swarm.write(tx -> {
+      tx.delete(node.id);
+      return null;
+    });
     assertThat(node.refusals()).containsExactly("node not registered");
     node.say(new ToManager.Heartbeat(node.session()));
     swarm.time.settle();
@@ -356,12 +355,11 @@ class NodeReachTest {
   @NullSource
   @ValueSource(strings = "PT10S")
   void aNewLeaderWaitsForAsLongAsNodesKeepReturning(@Nullable Duration failover) {
-    swarm.write(
-        tx ->
-            tx.put(
-                tx.cluster()
-                    .withFeatureLevel(FeatureLevel.LATEST)
-                    .withSpec(tx.cluster().spec().withFailover(failover))));
+    swarm.write(tx ->
+        tx.put(
+            tx.cluster()
+                .withFeatureLevel(FeatureLevel.LATEST)
+                .withSpec(tx.cluster().spec().withFailover(failover))));
     List<FakeNode> nodes = awaited(300);
     FakeNode dead = nodes.get(0);
     List<FakeNode> back = new ArrayList<>();

@@ -71,9 +71,8 @@ class PausedLeaderTest {
 
   static Stream<Arguments> endsOfPauses() {
     return Stream.of(Wait.values())
-        .flatMap(
-            wait ->
-                IntStream.of(-1, 0, 1000, 60_000).mapToObj(millis -> Arguments.of(wait, millis)));
+        .flatMap(wait ->
+            IntStream.of(-1, 0, 1000, 60_000).mapToObj(millis -> Arguments.of(wait, millis)));
   }
 
   @ParameterizedTest

@@ -24,10 +24,8 @@ class RestartingNodeTest {
 
   private FakeNode join(boolean hasFailover) {
     if (hasFailover) {
-      swarm.write(
-          tx ->
-              tx.put(
-                  tx.cluster().withSpec(tx.cluster().spec().withFailover(Duration.ofSeconds(5)))));
+      swarm.write(tx ->
+          tx.put(tx.cluster().withSpec(tx.cluster().spec().withFailover(Duration.ofSeconds(5)))));
     }
     return swarm.join();
   }

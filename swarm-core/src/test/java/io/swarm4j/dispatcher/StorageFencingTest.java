@@ -42,18 +42,15 @@ class StorageFencingTest {
         };
     swarm.service(ServiceSpec.of("web", "db").withLabel(FenceLabels.SINGLE_WRITER, "/data"));
     NodeId manager = swarm.newNode();
-    swarm.write(
-        tx ->
-            tx.put(
-                tx.node(manager)
-                    .withRole(Node.NodeRole.MANAGER)
-                    .withDescription(
-                        NodeDescription.UNKNOWN.withEngineLabels(
-                            Map.of(FenceLabels.COMMAND, "true")))));
-    swarm.write(
-        tx ->
-            tx.put(
-                tx.cluster().withSpec(tx.cluster().spec().withFailover(Duration.ofSeconds(20)))));
+    swarm.write(tx ->
+        tx.put(
+            tx.node(manager)
+                .withRole(Node.NodeRole.MANAGER)
+                .withDescription(
+                    NodeDescription.UNKNOWN.withEngineLabels(
+                        Map.of(FenceLabels.COMMAND, "true")))));
+    swarm.write(tx ->
+        tx.put(tx.cluster().withSpec(tx.cluster().spec().withFailover(Duration.ofSeconds(20)))));
     task = swarm.assign(swarm.newNode());
   }
 
@@ -129,11 +126,10 @@ class StorageFencingTest {
 
   @Test
   void aCopyOnAnotherMachineDoesNotDivertTheCommandOfThisOrALaterLeader() {
-    swarm.write(
-        tx -> {
-          SingleWriters.note(tx, task);
-          return task;
-        });
+    swarm.write(tx -> {
+      SingleWriters.note(tx, task);
+      return task;
+    });
     register(withRelay("10.0.0.7:2379"), "127.82.255.1", task.id());
 
     register(withRelay("10.0.0.8:2379"), "127.82.255.1");

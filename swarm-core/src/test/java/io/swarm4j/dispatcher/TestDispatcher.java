@@ -94,17 +94,16 @@ final class TestDispatcher {
 
   NodeId newNode() {
     NodeId id = ids.node();
-    write(
-        tx ->
-            tx.put(
-                new Node(
-                    id,
-                    Meta.NEW,
-                    NodeSpec.of(NodeRole.WORKER),
-                    NodeDescription.UNKNOWN,
-                    new NodeStatus(NodeState.UNKNOWN, "", "", Instant.EPOCH),
-                    NodeRole.WORKER,
-                    null)));
+    write(tx ->
+        tx.put(
+            new Node(
+                id,
+                Meta.NEW,
+                NodeSpec.of(NodeRole.WORKER),
+                NodeDescription.UNKNOWN,
+                new NodeStatus(NodeState.UNKNOWN, "", "", Instant.EPOCH),
+                NodeRole.WORKER,
+                null)));
     return id;
   }
 

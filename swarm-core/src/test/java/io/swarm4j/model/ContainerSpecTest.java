@@ -59,11 +59,10 @@ class ContainerSpecTest {
     assertThat(BuiltInNetworks.all())
         .extracting(Network::name)
         .containsExactly("bridge", "host", "none")
-        .allSatisfy(
-            name -> {
-              Network network = BuiltInNetworks.find(name);
-              assertThat(network).isSameAs(BuiltInNetworks.find(network.id().toString()));
-            });
+        .allSatisfy(name -> {
+          Network network = BuiltInNetworks.find(name);
+          assertThat(network).isSameAs(BuiltInNetworks.find(network.id().toString()));
+        });
     assertThat(BuiltInNetworks.find("ingress")).isNull();
   }
 }

@@ -124,18 +124,17 @@ class SpecFaultsTest {
   static Stream<Runnable> durations() {
     Duration tooLong = Duration.ofNanos(Long.MAX_VALUE).plusNanos(1);
     return Stream.of(Duration.ofNanos(-1), tooLong, Duration.ofSeconds(Long.MAX_VALUE))
-        .flatMap(
-            bad ->
-                Stream.<Runnable>of(
-                    () -> RestartPolicy.builder().delay(bad).build(),
-                    () -> RestartPolicy.builder().window(bad).build(),
-                    () -> new RestartPolicy.Backoff(1, bad, Duration.ZERO),
-                    () -> UpdatePolicy.builder().delay(bad).build(),
-                    () -> UpdatePolicy.builder().monitor(bad).build(),
-                    () -> new DisconnectPolicy.ReplaceAfter(bad),
-                    () -> ClusterSpec.DEFAULT.withHeartbeatPeriod(bad),
-                    () -> ClusterSpec.DEFAULT.withOrphanAfter(bad),
-                    () -> new HealthCheck(new Probe.Disabled(), bad, null, 0, null, null)));
+        .flatMap(bad ->
+            Stream.<Runnable>of(
+                () -> RestartPolicy.builder().delay(bad).build(),
+                () -> RestartPolicy.builder().window(bad).build(),
+                () -> new RestartPolicy.Backoff(1, bad, Duration.ZERO),
+                () -> UpdatePolicy.builder().delay(bad).build(),
+                () -> UpdatePolicy.builder().monitor(bad).build(),
+                () -> new DisconnectPolicy.ReplaceAfter(bad),
+                () -> ClusterSpec.DEFAULT.withHeartbeatPeriod(bad),
+                () -> ClusterSpec.DEFAULT.withOrphanAfter(bad),
+                () -> new HealthCheck(new Probe.Disabled(), bad, null, 0, null, null)));
   }
 
   @ParameterizedTest
@@ -177,10 +176,8 @@ class SpecFaultsTest {
     assertThatThrownBy(() -> spec.withMode(new ServiceMode.GlobalJob()))
         .hasMessageContaining("jobs may not have one");
     Placement limited = Placement.ANYWHERE.withMaxReplicasPerNode(2);
-    assertThatThrownBy(
-            () ->
-                spec.withTask(spec.task().withPlacement(limited))
-                    .withMode(new ServiceMode.Global()))
+    assertThatThrownBy(() ->
+            spec.withTask(spec.task().withPlacement(limited)).withMode(new ServiceMode.Global()))
         .hasMessageContaining("one task per node anyway");
   }
 
@@ -193,12 +190,11 @@ class SpecFaultsTest {
 
   @Test
   void missingDurationsOfAClusterAreReportedAsFaults() {
-    assertThatThrownBy(
-            () ->
-                ClusterSpecBuilder.builder(ClusterSpec.DEFAULT)
-                    .heartbeatPeriod(null)
-                    .certificateExpiry(null)
-                    .build())
+    assertThatThrownBy(() ->
+            ClusterSpecBuilder.builder(ClusterSpec.DEFAULT)
+                .heartbeatPeriod(null)
+                .certificateExpiry(null)
+                .build())
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContainingAll("ClusterSpec.heartbeatPeriod", "ClusterSpec.certificateExpiry");
   }

@@ -30,11 +30,10 @@ class TroubleTest {
             new FileSystemException("raft-meta.tmp", null, "Too many open files"),
             Cause.NO_DESCRIPTORS);
 
-    causes.forEach(
-        (failure, cause) ->
-            assertThat(Trouble.ofShortage(new IllegalStateException(failure), "it has stopped"))
-                .map(Trouble::cause)
-                .contains(cause));
+    causes.forEach((failure, cause) ->
+        assertThat(Trouble.ofShortage(new IllegalStateException(failure), "it has stopped"))
+            .map(Trouble::cause)
+            .contains(cause));
     assertThat(Trouble.ofShortage(new IOException("Input/output error"), "")).isEmpty();
   }
 

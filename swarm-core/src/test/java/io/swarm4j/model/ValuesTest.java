@@ -208,9 +208,8 @@ class ValuesTest {
             new Change(null, secret),
             new LogEntry(1, 1, Instant.EPOCH, List.of(secret, config), List.of()));
     assertThat(all)
-        .allSatisfy(
-            object ->
-                assertThat(object.toString()).contains("Payload[28 bytes]").doesNotContain(hidden));
+        .allSatisfy(object ->
+            assertThat(object.toString()).contains("Payload[28 bytes]").doesNotContain(hidden));
     assertThatThrownBy(() -> SecretSpec.of("pass", hidden.repeat(20_000)))
         .hasMessageContaining("560000 bytes")
         .hasMessageNotContaining(hidden);

@@ -112,12 +112,11 @@ class ConstraintEnforcerTest {
   }
 
   private void shrink(NodeId node, double cpus) {
-    swarm.write(
-        tx ->
-            tx.put(
-                tx.node(node)
-                    .withDescription(
-                        tx.node(node).description().withResources(Resources.of(cpus, 8L << 30)))));
+    swarm.write(tx ->
+        tx.put(
+            tx.node(node)
+                .withDescription(
+                    tx.node(node).description().withResources(Resources.of(cpus, 8L << 30)))));
   }
 
   private static ServiceSpec inZoneA(String name) {

@@ -72,10 +72,9 @@ class ControlLoopTest {
     log.hold();
     submit(tx -> newService(tx, "web"));
     CompletableFuture<Service> refused =
-        submit(
-            tx -> {
-              throw new ConflictException("web exists");
-            });
+        submit(tx -> {
+          throw new ConflictException("web exists");
+        });
     assertThat(refused).isNotDone();
 
     log.release();
@@ -106,17 +105,15 @@ class ControlLoopTest {
   void aFailingRequestLeavesNoTraceWhileItsNeighboursCommit() {
     CompletableFuture<Service> before = later(tx -> newService(tx, "before"));
     CompletableFuture<Service> failing =
-        later(
-            tx -> {
-              newService(tx, "half");
-              throw new ConflictException("no");
-            });
+        later(tx -> {
+          newService(tx, "half");
+          throw new ConflictException("no");
+        });
     CompletableFuture<Service> broken =
-        later(
-            tx -> {
-              newService(tx, "broken");
-              throw new AssertionError("a fault of the request");
-            });
+        later(tx -> {
+          newService(tx, "broken");
+          throw new AssertionError("a fault of the request");
+        });
     CompletableFuture<Service> after = later(tx -> newService(tx, "after"));
     time.settle();
 

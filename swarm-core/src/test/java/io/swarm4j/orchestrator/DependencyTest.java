@@ -75,12 +75,11 @@ class DependencyTest {
     ServiceSpec once =
         ServiceSpec.of("migrate", "flyway")
             .withReplicas(2)
-            .with(
-                spec ->
-                    spec.task(
-                        spec.task()
-                            .withRestart(
-                                RestartPolicy.DEFAULT.withCondition(RestartCondition.ON_FAILURE))));
+            .with(spec ->
+                spec.task(
+                    spec.task()
+                        .withRestart(
+                            RestartPolicy.DEFAULT.withCondition(RestartCondition.ON_FAILURE))));
     ServiceId migrate = swarm.create(once);
     ServiceId web =
         swarm.create(on(ServiceSpec.of("web", "nginx"), "migrate", DependencyCondition.COMPLETED));
@@ -101,14 +100,13 @@ class DependencyTest {
   void dependenciesAreMetOneAfterTheOtherAndEachIsNamedInTurn() {
     ServiceSpec spec =
         ServiceSpec.of("web", "nginx")
-            .with(
-                it ->
-                    it.task(
-                        it.task()
-                            .withDependsOn(
-                                List.of(
-                                    new Dependency("db", healthy(), false),
-                                    new Dependency("cache", healthy(), false)))));
+            .with(it ->
+                it.task(
+                    it.task()
+                        .withDependsOn(
+                            List.of(
+                                new Dependency("db", healthy(), false),
+                                new Dependency("cache", healthy(), false)))));
     ServiceId web = swarm.create(spec);
 
     assertThat(only(web).status().reason()).isEqualTo(new Reason.Waiting("db", healthy()));
@@ -159,18 +157,15 @@ class DependencyTest {
     ServiceId web =
         swarm.create(
             ServiceSpec.of("web", "nginx")
-                .with(
-                    it ->
-                        it.task(
-                            it.task()
-                                .withDependsOn(List.of(new Dependency("db", healthy(), true))))));
+                .with(it ->
+                    it.task(
+                        it.task().withDependsOn(List.of(new Dependency("db", healthy(), true))))));
     swarm.runtimes.forEach(runtime -> runtime.stopTakes = Duration.ofSeconds(5));
 
-    swarm.write(
-        tx -> {
-          tx.put(tx.service(db).withRemoved(tx.now()));
-          return tx.put(tx.service(web).withRemoved(tx.now()));
-        });
+    swarm.write(tx -> {
+      tx.put(tx.service(db).withRemoved(tx.now()));
+      return tx.put(tx.service(web).withRemoved(tx.now()));
+    });
     swarm.pass(Duration.ofSeconds(4));
     assertThat(swarm.running(db)).hasSize(1).allMatch(Task::isDesiredAlive);
     assertThat(swarm.view().tasksOf(web)).noneMatch(Task::isDesiredAlive);

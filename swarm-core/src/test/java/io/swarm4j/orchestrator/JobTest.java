@@ -178,13 +178,12 @@ class JobTest {
     for (int i = 0; i < 3; i++) {
       end(id, 0);
     }
-    swarm.write(
-        tx -> {
-          Service job = tx.service(id);
-          List<JobRun> asReleased =
-              job.job().runs().stream().map(run -> run.withReachesLaterNodes(false)).toList();
-          return tx.put(job.withJob(job.job().withRuns(asReleased)));
-        });
+    swarm.write(tx -> {
+      Service job = tx.service(id);
+      List<JobRun> asReleased =
+          job.job().runs().stream().map(run -> run.withReachesLaterNodes(false)).toList();
+      return tx.put(job.withJob(job.job().withRuns(asReleased)));
+    });
 
     swarm.join("w4");
     swarm.pass(Duration.ofMinutes(1));
@@ -412,15 +411,13 @@ class JobTest {
 
   @Test
   void conflictingJobSettingsAreAllReportedTogether() {
-    assertThatThrownBy(
-            () ->
-                ServiceSpec.of("job", "batch")
-                    .with(
-                        spec ->
-                            spec.mode(new ServiceMode.GlobalJob())
-                                .update(UpdatePolicy.DEFAULT)
-                                .rollback(UpdatePolicy.DEFAULT)
-                                .job(hourly(MissedRuns.SKIP, Concurrency.ALLOW))))
+    assertThatThrownBy(() ->
+            ServiceSpec.of("job", "batch")
+                .with(spec ->
+                    spec.mode(new ServiceMode.GlobalJob())
+                        .update(UpdatePolicy.DEFAULT)
+                        .rollback(UpdatePolicy.DEFAULT)
+                        .job(hourly(MissedRuns.SKIP, Concurrency.ALLOW))))
         .isInstanceOfSatisfying(
             InvalidSpecException.class,
             refused ->

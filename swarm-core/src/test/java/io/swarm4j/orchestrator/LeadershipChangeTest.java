@@ -172,23 +172,22 @@ class LeadershipChangeTest {
   private void replaceByUpdate(ServiceId web) {
     swarm.pass(Duration.ofSeconds(1));
     TaskId old = swarm.running(web).get(0).id();
-    swarm.write(
-        tx -> {
-          Service service = tx.service(web);
-          Service next =
-              tx.put(
-                  service.withNewSpec(
-                      service.spec().withLabels(Map.of("v", "2")), 10, tx.specVersionsInUse(web)));
-          Task before = tx.task(old);
-          TaskWrites.shutDown(tx, before, new Reason.Stopped("update"), "");
-          return tx.put(
-              before
-                  .withId(swarm.ids.task())
-                  .withSpecVersion(next.specVersion())
-                  .withNodeId(null)
-                  .withDesiredState(TaskState.RUNNING)
-                  .withStatus(TaskStatus.of(TaskState.NEW, tx.now(), "created")));
-        });
+    swarm.write(tx -> {
+      Service service = tx.service(web);
+      Service next =
+          tx.put(
+              service.withNewSpec(
+                  service.spec().withLabels(Map.of("v", "2")), 10, tx.specVersionsInUse(web)));
+      Task before = tx.task(old);
+      TaskWrites.shutDown(tx, before, new Reason.Stopped("update"), "");
+      return tx.put(
+          before
+              .withId(swarm.ids.task())
+              .withSpecVersion(next.specVersion())
+              .withNodeId(null)
+              .withDesiredState(TaskState.RUNNING)
+              .withStatus(TaskStatus.of(TaskState.NEW, tx.now(), "created")));
+    });
     assertThat(swarm.running(web)).hasSize(1).extracting(Task::specVersion).containsExactly(2L);
   }
 

@@ -116,17 +116,16 @@ final class TestSwarm {
 
   NodeId join(String hostname) {
     NodeId id = ids.node();
-    write(
-        tx ->
-            tx.put(
-                new Node(
-                    id,
-                    Meta.NEW,
-                    NodeSpec.of(NodeRole.WORKER),
-                    NodeDescription.UNKNOWN,
-                    new NodeStatus(NodeState.UNKNOWN, "", "", Instant.EPOCH),
-                    NodeRole.WORKER,
-                    null)));
+    write(tx ->
+        tx.put(
+            new Node(
+                id,
+                Meta.NEW,
+                NodeSpec.of(NodeRole.WORKER),
+                NodeDescription.UNKNOWN,
+                new NodeStatus(NodeState.UNKNOWN, "", "", Instant.EPOCH),
+                NodeRole.WORKER,
+                null)));
     machines.put(id, new Machine(hostname));
     powerOn(id);
     return id;
@@ -178,11 +177,10 @@ final class TestSwarm {
   }
 
   void removeNode(NodeId node) {
-    write(
-        tx -> {
-          tx.delete(node);
-          return null;
-        });
+    write(tx -> {
+      tx.delete(node);
+      return null;
+    });
   }
 
   <T> T write(Function<Transaction, T> request) {
@@ -196,11 +194,10 @@ final class TestSwarm {
   }
 
   void update(ServiceId id, Function<ServiceSpec, ServiceSpec> change) {
-    write(
-        tx -> {
-          Service service = tx.service(id);
-          return ServiceWrites.update(tx, service, change.apply(service.spec()));
-        });
+    write(tx -> {
+      Service service = tx.service(id);
+      return ServiceWrites.update(tx, service, change.apply(service.spec()));
+    });
   }
 
   void remove(ServiceId id) {

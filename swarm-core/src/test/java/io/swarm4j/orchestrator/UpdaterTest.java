@@ -124,10 +124,8 @@ class UpdaterTest {
     UpdatePolicy slow = UpdatePolicy.builder().delay(Duration.ofHours(1)).build();
     List<ServiceId> all =
         IntStream.range(0, 30)
-            .mapToObj(
-                i ->
-                    swarm.create(
-                        ServiceSpec.of("s" + i, "nginx:1").withReplicas(3).withUpdate(slow)))
+            .mapToObj(i ->
+                swarm.create(ServiceSpec.of("s" + i, "nginx:1").withReplicas(3).withUpdate(slow)))
             .toList();
     swarm.pass(Duration.ofSeconds(1));
     all.forEach(id -> image(id, "nginx:2"));

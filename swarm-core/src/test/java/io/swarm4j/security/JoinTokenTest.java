@@ -76,11 +76,10 @@ class JoinTokenTest {
     assertThatThrownBy(() -> JoinToken.parse(text))
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContaining("invalid join token")
-        .satisfies(
-            refused -> {
-              if (!text.isEmpty()) {
-                assertThat(refused.getMessage()).doesNotContain(text);
-              }
-            });
+        .satisfies(refused -> {
+          if (!text.isEmpty()) {
+            assertThat(refused.getMessage()).doesNotContain(text);
+          }
+        });
   }
 }

@@ -131,13 +131,12 @@ class ChangeFeedTest {
 
     for (int i = 0; i < 80; i++) {
       String name = "c" + i;
-      loop.execute(
-          () -> {
-            StoreTransaction tx = store.begin();
-            ConfigSpec spec = new ConfigSpec(name, Map.of(), large, false);
-            tx.put(new Config(ids.config(), Meta.NEW, spec, 1));
-            store.commit(tx);
-          });
+      loop.execute(() -> {
+        StoreTransaction tx = store.begin();
+        ConfigSpec spec = new ConfigSpec(name, Map.of(), large, false);
+        tx.put(new Config(ids.config(), Meta.NEW, spec, 1));
+        store.commit(tx);
+      });
       time.settle();
     }
 
@@ -150,19 +149,16 @@ class ChangeFeedTest {
   @Test
   void longTextsAreKeptForFewerChanges() {
     ServiceSpec spec = ServiceSpec.of("web", "nginx");
-    loop.execute(
-        () -> {
-          for (int i = 0; i < 80; i++) {
-            StoreTransaction tx = store.begin();
-            Service web = tx.serviceNamed("web");
-            ServiceSpec next = spec.withLabels(Map.of("text", (i + "x").repeat(500_000)));
-            tx.put(
-                web == null
-                    ? Service.create(ids.service(), next)
-                    : web.withNewSpec(next, 1, Set.of()));
-            store.commit(tx);
-          }
-        });
+    loop.execute(() -> {
+      for (int i = 0; i < 80; i++) {
+        StoreTransaction tx = store.begin();
+        Service web = tx.serviceNamed("web");
+        ServiceSpec next = spec.withLabels(Map.of("text", (i + "x").repeat(500_000)));
+        tx.put(
+            web == null ? Service.create(ids.service(), next) : web.withNewSpec(next, 1, Set.of()));
+        store.commit(tx);
+      }
+    });
     time.settle();
 
     assertThatThrownBy(() -> store.feed().watch(0, change -> true, Runnable::run, seen))
@@ -281,14 +277,13 @@ class ChangeFeedTest {
   /** Commits the given number of new services, and returns whether the commit was confirmed. */
   private boolean commit(int services) {
     boolean[] done = new boolean[1];
-    loop.execute(
-        () -> {
-          StoreTransaction tx = store.begin();
-          for (int i = 0; i < services; i++) {
-            tx.put(Service.create(ids.service(), SPEC));
-          }
-          store.commit(tx).thenRun(() -> done[0] = true);
-        });
+    loop.execute(() -> {
+      StoreTransaction tx = store.begin();
+      for (int i = 0; i < services; i++) {
+        tx.put(Service.create(ids.service(), SPEC));
+      }
+      store.commit(tx).thenRun(() -> done[0] = true);
+    });
     time.settle();
     return done[0];
   }

@@ -63,12 +63,11 @@ class FollowedStateTest {
   }
 
   private void create(String name) {
-    loop.execute(
-        () -> {
-          StoreTransaction tx = store.begin();
-          tx.put(Service.create(ids.service(), ServiceSpec.of(name, "nginx")));
-          var unused = store.commit(tx);
-        });
+    loop.execute(() -> {
+      StoreTransaction tx = store.begin();
+      tx.put(Service.create(ids.service(), ServiceSpec.of(name, "nginx")));
+      var unused = store.commit(tx);
+    });
     time.settle();
   }
 

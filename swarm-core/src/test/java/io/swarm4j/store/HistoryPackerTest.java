@@ -25,11 +25,10 @@ class HistoryPackerTest {
   private final VirtualTime time = new VirtualTime(1);
   private final List<String> loops = new ArrayList<>();
   private final HistoryPacker packer =
-      new HistoryPacker(
-          () -> {
-            loops.add("history");
-            return time.newLoop("history");
-          });
+      new HistoryPacker(() -> {
+        loops.add("history");
+        return time.newLoop("history");
+      });
 
   /** A manager's replica that keeps every state, for comparison with the history. */
   private final class Replica {
@@ -58,12 +57,11 @@ class HistoryPackerTest {
     }
 
     Replica create(int tasks) {
-      return commit(
-          tx -> {
-            for (int slot = 1; slot <= tasks; slot++) {
-              tx.put(StoreTest.task(ids, WEB, slot, null));
-            }
-          });
+      return commit(tx -> {
+        for (int slot = 1; slot <= tasks; slot++) {
+          tx.put(StoreTest.task(ids, WEB, slot, null));
+        }
+      });
     }
 
     Replica move(TaskState state) {
@@ -118,12 +116,11 @@ class HistoryPackerTest {
   void insignificantChangesOfALargeCommitAreLeftOutOfTheHistory() {
     Replica replica = new Replica(packer).create(MANY);
     List<Task> tasks = List.copyOf(replica.view().tasks());
-    replica.commit(
-        tx -> {
-          tx.put(tasks.get(0).withDesiredState(TaskState.SHUTDOWN));
-          TaskStatus again = TaskStatus.of(TaskState.NEW, NOW, "said again");
-          tasks.subList(1, MANY).forEach(task -> tx.put(task.withStatus(again)));
-        });
+    replica.commit(tx -> {
+      tx.put(tasks.get(0).withDesiredState(TaskState.SHUTDOWN));
+      TaskStatus again = TaskStatus.of(TaskState.NEW, NOW, "said again");
+      tasks.subList(1, MANY).forEach(task -> tx.put(task.withStatus(again)));
+    });
 
     assertThat(new Rewind(replica.view()).back()).hasSize(1);
   }
@@ -148,13 +145,12 @@ class HistoryPackerTest {
   void longTextsCountTowardsTheSizeOnceTheBurstIsOver() {
     Replica replica = new Replica(commit -> {}).create(MANY);
     for (TaskState state : List.of(TaskState.PENDING, TaskState.READY, TaskState.RUNNING)) {
-      replica.commit(
-          tx -> {
-            for (Task task : replica.view().tasks()) {
-              String text = task.id().toString().repeat(60);
-              tx.put(task.withStatus(TaskStatus.of(state, NOW, text)));
-            }
-          });
+      replica.commit(tx -> {
+        for (Task task : replica.view().tasks()) {
+          String text = task.id().toString().repeat(60);
+          tx.put(task.withStatus(TaskStatus.of(state, NOW, text)));
+        }
+      });
     }
 
     replica.now = NOW.plusSeconds(4);

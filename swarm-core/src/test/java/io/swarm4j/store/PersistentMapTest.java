@@ -153,12 +153,11 @@ class PersistentMapTest {
     Iterator<Integer> keys = map.keys().iterator();
     Iterator<String> values = map.values().iterator();
     Iterator<Map.Entry<Integer, String>> entries = map.iterator();
-    map.forEach(
-        (key, value) -> {
-          assertThat(keys.next()).isEqualTo(key);
-          assertThat(values.next()).isEqualTo(value);
-          assertThat(entries.next()).isEqualTo(Map.entry(key, value));
-        });
+    map.forEach((key, value) -> {
+      assertThat(keys.next()).isEqualTo(key);
+      assertThat(values.next()).isEqualTo(value);
+      assertThat(entries.next()).isEqualTo(Map.entry(key, value));
+    });
     assertThat(keys.hasNext()).isFalse();
     assertThatThrownBy(entries::next).isInstanceOf(NoSuchElementException.class);
     assertThatThrownBy(values::next).isInstanceOf(NoSuchElementException.class);

@@ -31,10 +31,8 @@ class ReadSetTest {
   static Stream<Method> getters() {
     return Stream.of(State.class.getMethods())
         .filter(method -> !READ_NO_OBJECT.contains(method.getName()))
-        .filter(
-            method ->
-                !List.of(method.getParameterTypes())
-                    .contains(Task.class)); // These call other getters.
+        .filter(method ->
+            !List.of(method.getParameterTypes()).contains(Task.class)); // These call other getters.
   }
 
   @ParameterizedTest

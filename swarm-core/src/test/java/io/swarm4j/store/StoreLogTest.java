@@ -221,10 +221,9 @@ class StoreLogTest {
     HeldLog log = new HeldLog(100);
     Store store = new Store(loop, log);
     List<Long> heard = new ArrayList<>();
-    store.onCommit(
-        commit -> {
-          throw new IllegalStateException("a fault of the listener");
-        });
+    store.onCommit(commit -> {
+      throw new IllegalStateException("a fault of the listener");
+    });
     store.onCommit(commit -> heard.add(commit.revision()));
     store.open();
     time.settle();
@@ -271,21 +270,19 @@ class StoreLogTest {
 
   private CompletableFuture<Void> commit(Store store, String name) {
     CompletableFuture<Void> result = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          StoreTransaction tx = store.begin();
-          tx.put(Service.create(ids.service(), ServiceSpec.of(name, "nginx")));
-          store
-              .commit(tx)
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure == null) {
-                      result.complete(null);
-                    } else {
-                      result.completeExceptionally(failure);
-                    }
-                  });
-        });
+    loop.execute(() -> {
+      StoreTransaction tx = store.begin();
+      tx.put(Service.create(ids.service(), ServiceSpec.of(name, "nginx")));
+      store
+          .commit(tx)
+          .whenComplete((done, failure) -> {
+            if (failure == null) {
+              result.complete(null);
+            } else {
+              result.completeExceptionally(failure);
+            }
+          });
+    });
     time.settle();
     return result;
   }

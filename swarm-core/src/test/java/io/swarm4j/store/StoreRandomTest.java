@@ -174,22 +174,19 @@ class StoreRandomTest {
     Map<ServiceId, Map<SlotKey, Set<TaskId>>> slotIndex = new HashMap<>();
     view.tables()
         .slots()
-        .forEach(
-            (service, keys) ->
-                keys.forEach(
-                    (key, tasks) ->
-                        slotIndex
-                            .computeIfAbsent(service, id -> new HashMap<>())
-                            .put(key, new HashSet<>(tasks))));
+        .forEach((service, keys) ->
+            keys.forEach((key, tasks) ->
+                slotIndex
+                    .computeIfAbsent(service, id -> new HashMap<>())
+                    .put(key, new HashSet<>(tasks))));
     Map<NodeId, Set<TaskId>> nodeIndex = new HashMap<>();
     view.tables()
         .onNode()
-        .forEach(
-            (node, tasks) -> {
-              Set<TaskId> copy = new HashSet<>();
-              tasks.forEach(copy::add);
-              nodeIndex.put(node, copy);
-            });
+        .forEach((node, tasks) -> {
+          Set<TaskId> copy = new HashSet<>();
+          tasks.forEach(copy::add);
+          nodeIndex.put(node, copy);
+        });
     assertThat(slotIndex).isEqualTo(slots);
     assertThat(nodeIndex).isEqualTo(onNode);
     requireTrueNames(view);

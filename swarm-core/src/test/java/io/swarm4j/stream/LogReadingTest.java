@@ -75,12 +75,11 @@ class LogReadingTest implements NodeStreams, LogReceiver {
   }
 
   private void put(StoreObject object) {
-    loop.execute(
-        () -> {
-          StoreTransaction tx = store.begin();
-          tx.put(object);
-          store.commit(tx);
-        });
+    loop.execute(() -> {
+      StoreTransaction tx = store.begin();
+      tx.put(object);
+      store.commit(tx);
+    });
     time.settle();
   }
 

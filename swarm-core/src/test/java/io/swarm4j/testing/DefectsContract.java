@@ -29,10 +29,9 @@ public abstract class DefectsContract {
 
   Stream<Arguments> selected() {
     return expected().stream()
-        .flatMap(
-            each ->
-                DefectSearch.selected(each.defects()).stream()
-                    .map(defect -> Arguments.of(defect, each.checker())));
+        .flatMap(each ->
+            DefectSearch.selected(each.defects()).stream()
+                .map(defect -> Arguments.of(defect, each.checker())));
   }
 
   @Test

@@ -72,14 +72,13 @@ public final class FeatureReport implements TestExecutionListener {
       return;
     }
     List<String> lines = new ArrayList<>();
-    passed.forEach(
-        (id, tests) -> {
-          // A parameterized test counts only if none of its invocations has failed.
-          tests.removeAll(failed.getOrDefault(id, Set.of()));
-          if (!tests.isEmpty()) {
-            lines.add(id + "\t" + String.join(" ", tests));
-          }
-        });
+    passed.forEach((id, tests) -> {
+      // A parameterized test counts only if none of its invocations has failed.
+      tests.removeAll(failed.getOrDefault(id, Set.of()));
+      if (!tests.isEmpty()) {
+        lines.add(id + "\t" + String.join(" ", tests));
+      }
+    });
     BuildFile.append(folder.resolve("features.txt"), lines);
     BuildFile.append(folder.resolve("skipped-tests.txt"), skipped);
   }

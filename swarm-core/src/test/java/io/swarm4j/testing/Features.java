@@ -26,9 +26,8 @@ final class Features {
 
   private static void collect(AnnotatedElement element, Set<String> ids) {
     AnnotationSupport.findAnnotation(element, Feature.class)
-        .ifPresent(
-            feature ->
-                Arrays.stream(feature.value()).map(id -> checked(id, element)).forEach(ids::add));
+        .ifPresent(feature ->
+            Arrays.stream(feature.value()).map(id -> checked(id, element)).forEach(ids::add));
   }
 
   private static String checked(String id, AnnotatedElement element) {

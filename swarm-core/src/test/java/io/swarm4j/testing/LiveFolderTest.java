@@ -28,14 +28,13 @@ class LiveFolderTest {
     Path state = Files.writeString(directory.resolve("state"), "whole");
     Files.writeString(directory.resolve("lock"), "held");
     FutureTask<Void> writer =
-        new FutureTask<>(
-            () -> {
-              for (int i = 0; i < 2_000; i++) {
-                Path temporary = Files.writeString(directory.resolve("state.tmp"), "whole");
-                Files.move(temporary, state, ATOMIC_MOVE);
-              }
-              return null;
-            });
+        new FutureTask<>(() -> {
+          for (int i = 0; i < 2_000; i++) {
+            Path temporary = Files.writeString(directory.resolve("state.tmp"), "whole");
+            Files.move(temporary, state, ATOMIC_MOVE);
+          }
+          return null;
+        });
     new Thread(writer).start();
 
     do {

@@ -46,13 +46,12 @@ class RealLoopTest {
       List<Integer> mine = new ArrayList<>();
       seen.add(mine);
       Thread thread =
-          new Thread(
-              () -> {
-                for (int i = 0; i < 5_000; i++) {
-                  int number = i;
-                  loop.execute(() -> mine.add(number));
-                }
-              });
+          new Thread(() -> {
+            for (int i = 0; i < 5_000; i++) {
+              int number = i;
+              loop.execute(() -> mine.add(number));
+            }
+          });
       threads.add(thread);
       thread.start();
     }
@@ -101,14 +100,12 @@ class RealLoopTest {
 
   @Test
   void aTaskThatThrowsDoesNotHarmTheNext() {
-    loop.execute(
-        () -> {
-          throw new IllegalStateException("expected by the test");
-        });
-    loop.execute(
-        () -> {
-          throw new AssertionError("expected by the test");
-        });
+    loop.execute(() -> {
+      throw new IllegalStateException("expected by the test");
+    });
+    loop.execute(() -> {
+      throw new AssertionError("expected by the test");
+    });
 
     assertThat(onLoop(() -> "alive")).isEqualTo("alive");
   }
@@ -127,11 +124,10 @@ class RealLoopTest {
     CountDownLatch entered = new CountDownLatch(1);
     CountDownLatch leave = new CountDownLatch(1);
     List<String> ran = new ArrayList<>();
-    loop.execute(
-        () -> {
-          entered.countDown();
-          awaitQuietly(leave);
-        });
+    loop.execute(() -> {
+      entered.countDown();
+      awaitQuietly(leave);
+    });
     loop.execute(() -> ran.add("dropped"));
     entered.await();
 

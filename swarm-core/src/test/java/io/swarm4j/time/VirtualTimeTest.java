@@ -20,11 +20,10 @@ class VirtualTimeTest {
   @Test
   void tasksOfAllLoopsRunInTheOrderInWhichTheyWereHandedIn() {
     a.execute(() -> note("1"));
-    b.execute(
-        () -> {
-          note("2");
-          a.execute(() -> note("4"));
-        });
+    b.execute(() -> {
+      note("2");
+      a.execute(() -> note("4"));
+    });
     a.execute(() -> note("3"));
 
     time.settle();

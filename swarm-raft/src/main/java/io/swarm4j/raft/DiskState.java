@@ -111,11 +111,10 @@ final class DiskState {
    */
   static List<String> possibleVoters(View state) {
     return state.nodes().stream()
-        .filter(
-            node ->
-                node.role() == Node.NodeRole.MANAGER
-                    || node.spec().role() == Node.NodeRole.MANAGER
-                    || node.manager() != null)
+        .filter(node ->
+            node.role() == Node.NodeRole.MANAGER
+                || node.spec().role() == Node.NodeRole.MANAGER
+                || node.manager() != null)
         .map(node -> node.id().toString())
         .sorted()
         .toList();

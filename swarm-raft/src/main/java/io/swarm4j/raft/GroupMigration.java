@@ -144,11 +144,10 @@ final class GroupMigration {
   private boolean isReplaced(UUID group, Map<String, MemberFile> found) {
     return found.values().stream()
         .filter(other -> !other.group().equals(group))
-        .anyMatch(
-            other ->
-                GroupFolders.hasLeft(directory.resolve(other.id()), group)
-                    || Files.exists(
-                        directory.resolve(other.id() + SUPERSEDED).resolve(group.toString())));
+        .anyMatch(other ->
+            GroupFolders.hasLeft(directory.resolve(other.id()), group)
+                || Files.exists(
+                    directory.resolve(other.id() + SUPERSEDED).resolve(group.toString())));
   }
 
   private DiskState read(String member) {

@@ -105,12 +105,9 @@ final class Proposals {
   }
 
   private static void fail(List<Waiting> entries, String why, @Nullable Throwable cause) {
-    entries.forEach(
-        entry ->
-            entry.done.completeExceptionally(
-                cause == null
-                    ? new UnavailableException(why)
-                    : new UnavailableException(why, cause)));
+    entries.forEach(entry ->
+        entry.done.completeExceptionally(
+            cause == null ? new UnavailableException(why) : new UnavailableException(why, cause)));
   }
 
   CompletionStage<@Nullable Void> propose(LogEntry entry) {

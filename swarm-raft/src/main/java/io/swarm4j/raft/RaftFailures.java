@@ -89,15 +89,14 @@ final class RaftFailures {
    */
   static UnavailableException ended(String manager, Throwable cause) {
     return Shortages.behind(manager, cause)
-        .orElseGet(
-            () ->
-                new UnavailableException(
-                    "manager "
-                        + manager
-                        + " takes no part in the swarm: "
-                        + explain(cause)
-                        + ". Start the node again",
-                    cause));
+        .orElseGet(() ->
+            new UnavailableException(
+                "manager "
+                    + manager
+                    + " takes no part in the swarm: "
+                    + explain(cause)
+                    + ". Start the node again",
+                cause));
   }
 
   /** Creates the exception of a group's only voter whose directory has been deleted. */

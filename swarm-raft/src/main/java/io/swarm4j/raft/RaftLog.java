@@ -131,13 +131,11 @@ public final class RaftLog implements ReplicatedLog {
     KeyRing next = seal.ring().withNewKey(Chance.secure());
     return node()
         .write(KeyRotation.proposal(seal, next))
-        .thenAccept(
-            accepted -> {
-              if (!accepted) {
-                throw new ConflictException(
-                    "the data key was rotated concurrently by another call");
-              }
-            });
+        .thenAccept(accepted -> {
+          if (!accepted) {
+            throw new ConflictException("the data key was rotated concurrently by another call");
+          }
+        });
   }
 
   /**
@@ -266,12 +264,11 @@ public final class RaftLog implements ReplicatedLog {
   private void stepDown() {
     node()
         .transferLeadership(null)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.debug("this manager could not step down as leader: {}", failure.getMessage());
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            LOG.debug("this manager could not step down as leader: {}", failure.getMessage());
+          }
+        });
   }
 
   @Override
@@ -383,14 +380,13 @@ public final class RaftLog implements ReplicatedLog {
     }
     // Starts the change on a new thread. This callback may run on the Ratis thread that completed
     // the previous change, and that thread still holds Ratis's locks.
-    before.whenComplete(
-        (over, any) -> {
-          if (!ThreadStarts.tryStart(changes.newThread(() -> begin(plan, change)))) {
-            change.completeExceptionally(
-                new UnavailableException(
-                    "the JVM cannot start a thread to change the managers; try again"));
-          }
-        });
+    before.whenComplete((over, any) -> {
+      if (!ThreadStarts.tryStart(changes.newThread(() -> begin(plan, change)))) {
+        change.completeExceptionally(
+            new UnavailableException(
+                "the JVM cannot start a thread to change the managers; try again"));
+      }
+    });
     return change.minimalCompletionStage();
   }
 
@@ -399,14 +395,13 @@ public final class RaftLog implements ReplicatedLog {
     try {
       node()
           .change(plan.apply(node().members()))
-          .whenComplete(
-              (done, failure) -> {
-                if (failure == null) {
-                  change.complete(null);
-                } else {
-                  change.completeExceptionally(failure);
-                }
-              });
+          .whenComplete((done, failure) -> {
+            if (failure == null) {
+              change.complete(null);
+            } else {
+              change.completeExceptionally(failure);
+            }
+          });
     } catch (RuntimeException refused) {
       change.completeExceptionally(refused);
     }

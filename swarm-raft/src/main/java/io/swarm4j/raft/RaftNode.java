@@ -206,11 +206,10 @@ final class RaftNode implements AutoCloseable {
           RaftServer.newBuilder()
               .setServerId(RaftPeerId.valueOf(options.id()))
               .setGroup(RaftGroup.valueOf(group, founders.stream().map(this::peer).toList()))
-              .setStateMachineRegistry(
-                  member -> {
-                    RatisSettings.ofMember(properties, options.timing());
-                    return stateMachine;
-                  })
+              .setStateMachineRegistry(member -> {
+                RatisSettings.ofMember(properties, options.timing());
+                return stateMachine;
+              })
               .setProperties(properties)
               .setParameters(
                   RatisSettings.parameters(
@@ -435,14 +434,13 @@ final class RaftNode implements AutoCloseable {
       }
       fail(
           Shortages.now(options.id(), options.time())
-              .orElseGet(
-                  () ->
-                      new UnavailableException(
-                          "manager "
-                              + options.id()
-                              + " takes no part in the swarm: its log was closed, either because the node was"
-                              + " removed from the managers or after an error that is shown in the node's"
-                              + " output. Start the node again")));
+              .orElseGet(() ->
+                  new UnavailableException(
+                      "manager "
+                          + options.id()
+                          + " takes no part in the swarm: its log was closed, either because the node was"
+                          + " removed from the managers or after an error that is shown in the node's"
+                          + " output. Start the node again")));
     }
 
     @Override
@@ -586,10 +584,9 @@ final class RaftNode implements AutoCloseable {
     long term = appliedTerm();
     QuorumCheck.Round round = check.begin();
     return submit(Message.EMPTY, RaftClientRequest.readRequestType())
-        .whenComplete(
-            (reply, failure) ->
-                lagging =
-                    failure != null && Failures.cause(failure).getCause() instanceof ReadException)
+        .whenComplete((reply, failure) ->
+            lagging =
+                failure != null && Failures.cause(failure).getCause() instanceof ReadException)
         .thenCompose(reply -> appliedTerm() == term ? round.confirm(term) : read());
   }
 
@@ -624,13 +621,12 @@ final class RaftNode implements AutoCloseable {
     // iterating over.
     boolean nested = request.isReadOnly() && stateMachine.isApplyingThread();
     return (nested ? callOnNewThread(call) : callRatis(call))
-        .thenApply(
-            reply -> {
-              if (ReplicaStateMachine.isNotApplied(reply.getMessage())) {
-                throw Objects.requireNonNullElseGet(lost.get(), this::closed);
-              }
-              return reply;
-            });
+        .thenApply(reply -> {
+          if (ReplicaStateMachine.isNotApplied(reply.getMessage())) {
+            throw Objects.requireNonNullElseGet(lost.get(), this::closed);
+          }
+          return reply;
+        });
   }
 
   CompletionStage<@Nullable Void> change(MembershipChange change) {
@@ -662,15 +658,14 @@ final class RaftNode implements AutoCloseable {
             .findFirst()
             .orElseThrow();
     return transferLeadership(successor)
-        .thenCompose(
-            done ->
-                CompletableFuture.failedFuture(
-                    new UnavailableException(
-                        "manager "
-                            + options.id()
-                            + " has handed leadership to "
-                            + successor
-                            + "; send the removal request to the new leader")));
+        .thenCompose(done ->
+            CompletableFuture.failedFuture(
+                new UnavailableException(
+                    "manager "
+                        + options.id()
+                        + " has handed leadership to "
+                        + successor
+                        + "; send the removal request to the new leader")));
   }
 
   CompletionStage<@Nullable Void> transferLeadership(@Nullable String member) {
@@ -695,14 +690,13 @@ final class RaftNode implements AutoCloseable {
             calls.incrementAndGet(),
             TIMEOUT_MILLIS);
     callRatis(() -> started().snapshotManagementAsync(request))
-        .whenComplete(
-            (reply, failure) -> {
-              if (failure != null) {
-                LOG.info("the log was not compacted: {}", failure.getMessage());
-              } else {
-                stateMachine.compacted(division().firstIndex());
-              }
-            });
+        .whenComplete((reply, failure) -> {
+          if (failure != null) {
+            LOG.info("the log was not compacted: {}", failure.getMessage());
+          } else {
+            stateMachine.compacted(division().firstIndex());
+          }
+        });
   }
 
   private RaftServer started() {
@@ -755,14 +749,13 @@ final class RaftNode implements AutoCloseable {
     } catch (IOException | RuntimeException | OutOfMemoryError refused) {
       return CompletableFuture.failedFuture(RaftFailures.of(refused));
     }
-    return reply.handle(
-        (answer, broken) -> {
-          Throwable failed = broken != null ? broken : answer.getException();
-          if (failed != null) {
-            throw new CompletionException(RaftFailures.of(failed));
-          }
-          return answer;
-        });
+    return reply.handle((answer, broken) -> {
+      Throwable failed = broken != null ? broken : answer.getException();
+      if (failed != null) {
+        throw new CompletionException(RaftFailures.of(failed));
+      }
+      return answer;
+    });
   }
 
   @Override

@@ -281,13 +281,12 @@ final class ReplicaStateMachine extends BaseStateMachine implements LeaderReques
   @Override
   public void reinitialize() throws IOException {
     var unused =
-        apply(
-            () -> {
-              load();
-              loader = Thread.currentThread();
-              resume();
-              return ACCEPTED;
-            });
+        apply(() -> {
+          load();
+          loader = Thread.currentThread();
+          resume();
+          return ACCEPTED;
+        });
     if (halted) {
       // Even a halted state machine must report the new snapshot. Ratis would otherwise wait for
       // the entries that it has deleted, and never close. If the rescan throws, Ratis closes
@@ -374,16 +373,15 @@ final class ReplicaStateMachine extends BaseStateMachine implements LeaderReques
    * step.
    */
   private CompletableFuture<Message> applyAfterSnapshot(Step step) {
-    return apply(
-        () -> {
-          if (isPaused()) {
-            return NOT_APPLIED;
-          }
-          if (unloaded) {
-            load();
-          }
-          return step.run();
-        });
+    return apply(() -> {
+      if (isPaused()) {
+        return NOT_APPLIED;
+      }
+      if (unloaded) {
+        load();
+      }
+      return step.run();
+    });
   }
 
   private interface Step {

@@ -100,10 +100,8 @@ final class Seeding {
     ThreadFactory threads = time.newThreads("swarm-raft-seeding");
     CompletableFuture.allOf(
             logs.stream()
-                .map(
-                    log ->
-                        CompletableFuture.runAsync(
-                            log::close, work -> threads.newThread(work).start()))
+                .map(log ->
+                    CompletableFuture.runAsync(log::close, work -> threads.newThread(work).start()))
                 .toArray(CompletableFuture[]::new))
         .join();
   }

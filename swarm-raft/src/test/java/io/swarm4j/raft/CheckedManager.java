@@ -111,24 +111,22 @@ final class CheckedManager implements Log.Replica {
             .put(Service.create(SERVICE, ServiceSpec.of(name, "image")));
     List<Id> padding = Collections.nCopies(full ? Proposals.FULL_CHANGES : 0, new ServiceId(1, 2));
     return log.propose(new LogEntry(term, revision, Instant.EPOCH, List.of(service), padding))
-        .thenRun(
-            () -> {
-              if (isRunning()) {
-                history.confirmed(id(), revision, name);
-              }
-            });
+        .thenRun(() -> {
+          if (isRunning()) {
+            history.confirmed(id(), revision, name);
+          }
+        });
   }
 
   /** Makes a linearizable read, which must see every write that was confirmed before. */
   CompletionStage<Void> read() {
     long confirmed = history.confirmedRevision();
     return log.barrier()
-        .thenRun(
-            () -> {
-              if (state.revision() < confirmed && isRunning()) {
-                history.violated(this + " lacks the confirmed writes up to revision " + confirmed);
-              }
-            });
+        .thenRun(() -> {
+          if (state.revision() < confirmed && isRunning()) {
+            history.violated(this + " lacks the confirmed writes up to revision " + confirmed);
+          }
+        });
   }
 
   void holdLoading() {

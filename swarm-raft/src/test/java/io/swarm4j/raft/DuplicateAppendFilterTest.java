@@ -189,13 +189,12 @@ class DuplicateAppendFilterTest {
 
   private static List<LogEntryProto> entries(long first, long last) {
     return LongStream.rangeClosed(first, last)
-        .mapToObj(
-            index ->
-                LogEntryProto.newBuilder()
-                    .setTerm(TERM)
-                    .setIndex(index)
-                    .setMetadataEntry(MetadataProto.newBuilder().setCommitIndex(index - 1))
-                    .build())
+        .mapToObj(index ->
+            LogEntryProto.newBuilder()
+                .setTerm(TERM)
+                .setIndex(index)
+                .setMetadataEntry(MetadataProto.newBuilder().setCommitIndex(index - 1))
+                .build())
         .toList();
   }
 }

@@ -106,13 +106,12 @@ final class FaultyLinks extends JvmNetwork implements AutoCloseable {
   private InetSocketAddress relay(String from, String to) throws IOException {
     ServerSocket relay = listen();
     relays.add(relay);
-    threads.submit(
-        () -> {
-          while (true) {
-            Socket caller = relay.accept();
-            threads.submit(() -> forward(caller, from, to));
-          }
-        });
+    threads.submit(() -> {
+      while (true) {
+        Socket caller = relay.accept();
+        threads.submit(() -> forward(caller, from, to));
+      }
+    });
     return addressOf(relay);
   }
 

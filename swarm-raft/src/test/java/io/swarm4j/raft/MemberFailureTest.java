@@ -57,13 +57,12 @@ class MemberFailureTest {
     AtomicInteger questions = new AtomicInteger();
 
     TestRaftMember newcomer =
-        joinAfterRotation(
-            () -> {
-              if (questions.incrementAndGet() < 3) {
-                throw new UnavailableException("no manager leads");
-              }
-              return leader.log.keys();
-            });
+        joinAfterRotation(() -> {
+          if (questions.incrementAndGet() < 3) {
+            throw new UnavailableException("no manager leads");
+          }
+          return leader.log.keys();
+        });
 
     newcomer.await("the state", copy -> copy.has("first"));
     assertThat(newcomer.failure()).isNull();
@@ -73,11 +72,10 @@ class MemberFailureTest {
   void aMemberThatWaitsForKeysCanBeClosed() throws Exception {
     CountDownLatch asked = new CountDownLatch(1);
     TestRaftMember newcomer =
-        joinAfterRotation(
-            () -> {
-              asked.countDown();
-              throw new UnavailableException("no manager leads");
-            });
+        joinAfterRotation(() -> {
+          asked.countDown();
+          throw new UnavailableException("no manager leads");
+        });
     asked.await();
 
     group.stop("b");
@@ -89,10 +87,9 @@ class MemberFailureTest {
   @Test
   void entryThatCannotBeAppliedFailsTheMemberAndItsReads() throws Exception {
     TestRaftMember newcomer =
-        joinAfterRotation(
-            () -> {
-              throw new IllegalStateException("the vault is gone");
-            });
+        joinAfterRotation(() -> {
+          throw new IllegalStateException("the vault is gone");
+        });
 
     newcomer.await("the failure", copy -> copy.failure() != null);
 

@@ -117,11 +117,10 @@ final class RandomFaults {
   private void dumpThreads() throws IOException {
     List<String> lines = new ArrayList<>();
     Thread.getAllStackTraces()
-        .forEach(
-            (thread, frames) -> {
-              lines.add(thread.getName());
-              Stream.of(frames).forEach(frame -> lines.add("  " + frame));
-            });
+        .forEach((thread, frames) -> {
+          lines.add(thread.getName());
+          Stream.of(frames).forEach(frame -> lines.add("  " + frame));
+        });
     Files.write(directory.resolve("threads.txt"), lines);
   }
 

@@ -372,11 +372,10 @@ final class RandomLeaders {
           LeaderRequests.of(addressee)
               .append(request, addressee, addressee.getRaftServer()::appendEntriesAsync)
               .thenApply(reply -> AppendRequests.acknowledging(request, reply))
-              .thenApply(
-                  reply ->
-                      reply.getResult() == AppendResult.SUCCESS
-                          && !DurableReplies.isPremature(reply, addressee)
-                          && follower.isRunning())
+              .thenApply(reply ->
+                  reply.getResult() == AppendResult.SUCCESS
+                      && !DurableReplies.isPremature(reply, addressee)
+                      && follower.isRunning())
               .exceptionally(failure -> false);
     } catch (IOException | IllegalStateException refused) {
       acknowledged = CompletableFuture.completedFuture(false);

@@ -186,16 +186,15 @@ class ReceivedSnapshotTest {
 
   /** Collects a copy of a manager's directory after each file operation. */
   private FileSteps crashes(Path home, List<Path> copies) {
-    return new FileSteps(
-        step -> {
-          if (step.contains(home + File.separator)) {
-            synchronized (copies) {
-              Path copy = directory.resolve("crash" + copies.size());
-              LiveFolder.copy(home, copy);
-              copies.add(copy);
-            }
-          }
-        });
+    return new FileSteps(step -> {
+      if (step.contains(home + File.separator)) {
+        synchronized (copies) {
+          Path copy = directory.resolve("crash" + copies.size());
+          LiveFolder.copy(home, copy);
+          copies.add(copy);
+        }
+      }
+    });
   }
 
   /** The snapshot ends within a closed segment, or within the open segment. */
@@ -303,17 +302,16 @@ class ReceivedSnapshotTest {
     AtomicBoolean failed = new AtomicBoolean();
 
     try (FileSteps unused =
-        new FileSteps(
-            step -> {
-              if (Files.notExists(follower.folder.resolve("sm")) && !failed.get()) {
-                failed.set(
-                    follower
-                        .folder
-                        .resolve("tmp")
-                        .toFile()
-                        .renameTo(directory.resolve("lost").toFile()));
-              }
-            })) {
+        new FileSteps(step -> {
+          if (Files.notExists(follower.folder.resolve("sm")) && !failed.get()) {
+            failed.set(
+                follower
+                    .folder
+                    .resolve("tmp")
+                    .toFile()
+                    .renameTo(directory.resolve("lost").toFile()));
+          }
+        })) {
       while (!failed.get()) {
         assertThatThrownBy(() -> follower.offer(1, 9, voters(1, 0)))
             .isInstanceOf(IOException.class);

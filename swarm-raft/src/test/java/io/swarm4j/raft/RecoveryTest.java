@@ -267,9 +267,8 @@ class RecoveryTest {
     foundAndWrite(1, "a");
     stopAll();
 
-    assertThatThrownBy(
-            () ->
-                new TestRaftMember(group.options("b").withDirectory(directory.resolve("a"))).open())
+    assertThatThrownBy(() ->
+            new TestRaftMember(group.options("b").withDirectory(directory.resolve("a"))).open())
         .isInstanceOf(ConflictException.class)
         .hasMessageContaining("holds the log of manager a")
         .hasMessageContaining("not of manager b");

@@ -192,12 +192,11 @@ class TcpTest {
 
     CompletableFuture<Void> receiving = new CompletableFuture<>();
     try (FileSteps unused =
-        new FileSteps(
-            step -> {
-              if (step.startsWith("Installing snapshot") && receiving.complete(null)) {
-                throw new AssertionError("an error ends the call, so the transfer cannot complete");
-              }
-            })) {
+        new FileSteps(step -> {
+          if (step.startsWith("Installing snapshot") && receiving.complete(null)) {
+            throw new AssertionError("an error ends the call, so the transfer cannot complete");
+          }
+        })) {
       group.start(at(freeAddress(), "c"));
       receiving.join();
       group.stop("c");

@@ -56,12 +56,11 @@ final class GenericPool {
         merged.add(one);
       }
     }
-    counts.forEach(
-        (kind, count) -> {
-          if (count > 0) {
-            merged.add(new Discrete(kind, count));
-          }
-        });
+    counts.forEach((kind, count) -> {
+      if (count > 0) {
+        merged.add(new Discrete(kind, count));
+      }
+    });
     return List.copyOf(merged);
   }
 

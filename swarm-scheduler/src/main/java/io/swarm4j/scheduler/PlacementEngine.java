@@ -85,11 +85,10 @@ public final class PlacementEngine {
       }
     }
     Map<TaskGroup, Long> situations = new HashMap<>();
-    groups.forEach(
-        (group, members) -> {
-          placeGroup(tasks, decisions, group, members, now);
-          situations.put(group, model.situationOf(group));
-        });
+    groups.forEach((group, members) -> {
+      placeGroup(tasks, decisions, group, members, now);
+      situations.put(group, model.situationOf(group));
+    });
     while (retry(tasks, decisions, groups, situations, now)) {}
     return List.of(decisions);
   }

@@ -114,10 +114,9 @@ public final class Rebalancer implements Reconciler {
               .anyMatch(change -> makesNodeAvailable(change) || wasPassedOver(change, present))) {
         boolean spares =
             changes.stream()
-                .noneMatch(
-                    change ->
-                        addsRoom(change)
-                            || (wasPassedOver(change, present) && !sparesContainers(present)));
+                .noneMatch(change ->
+                    addsRoom(change)
+                        || (wasPassedOver(change, present) && !sparesContainers(present)));
         afterCrash = spares ? tx.now() : null;
         tx.put(tx.cluster().withRebalancing(Rebalancing.begun(tx.now())));
       }
@@ -225,11 +224,10 @@ public final class Rebalancer implements Reconciler {
     if (over || task.state().isTerminal()) {
       arriving.remove(task.id());
       Takeovers.predecessors(tx, task)
-          .forEach(
-              earlier -> {
-                leaving.remove(earlier.id());
-                settled.add(earlier.id());
-              });
+          .forEach(earlier -> {
+            leaving.remove(earlier.id());
+            settled.add(earlier.id());
+          });
       return 0;
     }
     if (task.status().isReady()) {

@@ -220,11 +220,9 @@ final class RuleBook {
     }
     placement
         .topology()
-        .forEach(
-            limit ->
-                rules.add(
-                    new Rule.Limit(
-                        limit, group, nodes, presence(group.service, limit.attribute()))));
+        .forEach(limit ->
+            rules.add(
+                new Rule.Limit(limit, group, nodes, presence(group.service, limit.attribute()))));
     placement.wishes().forEach(wish -> rules.add(new Rule.Wish(wish, nodes)));
     // Skip duplicates, because two spec versions of a service can have the same rule.
     Set<List<Object>> known = new HashSet<>();

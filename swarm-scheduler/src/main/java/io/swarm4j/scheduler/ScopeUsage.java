@@ -103,9 +103,8 @@ final class ScopeUsage {
     if (service != null && service.specAt(ended.specVersion()) != null) {
       count(ended, false);
       isChanging = true;
-      accounts.forEach(
-          account ->
-              account.inherited.merge(Slot.of(ended), amount(account, ended), QuotaAmounts::sum));
+      accounts.forEach(account ->
+          account.inherited.merge(Slot.of(ended), amount(account, ended), QuotaAmounts::sum));
     }
   }
 

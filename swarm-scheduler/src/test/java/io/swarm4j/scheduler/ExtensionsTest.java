@@ -235,12 +235,11 @@ class ExtensionsTest {
 
   @Test
   void twoFiltersOfOneNameAreRefused() {
-    assertThatThrownBy(
-            () ->
-                PlacementOptions.builder()
-                    .filter(onNode("a", (spec, node) -> true))
-                    .filter(onNode("a", (spec, node) -> true))
-                    .build())
+    assertThatThrownBy(() ->
+            PlacementOptions.builder()
+                .filter(onNode("a", (spec, node) -> true))
+                .filter(onNode("a", (spec, node) -> true))
+                .build())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("'a'");
   }

@@ -180,11 +180,10 @@ class FiltersTest {
   void aNetworkNeedsItsDriver() {
     plugins("with", new Plugin("Network", "weave"));
     plugins("without", new Plugin("Network", "overlay"));
-    world.change(
-        tx ->
-            tx.put(
-                Network.create(
-                    world.ids().network(), NetworkSpec.overlay("back").withDriver("weave"))));
+    world.change(tx ->
+        tx.put(
+            Network.create(
+                world.ids().network(), NetworkSpec.overlay("back").withDriver("weave"))));
     TaskSpec task = TaskSpec.of("db").withNetworks(List.of(NetworkAttachmentSpec.of("back")));
 
     Service db = world.run(Specs.plain("db").withTask(task), 2);

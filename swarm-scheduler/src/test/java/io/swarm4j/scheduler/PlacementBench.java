@@ -85,12 +85,11 @@ public final class PlacementBench {
     all.put("turns-1m-10k", () -> bench.turns(1_000_000, 10_000));
     all.put("place-one", () -> bench.placeOne(false));
     all.put("place-one-tight", () -> bench.placeOne(true));
-    all.forEach(
-        (name, run) -> {
-          if (wanted.isEmpty() || wanted.contains(name)) {
-            run.run();
-          }
-        });
+    all.forEach((name, run) -> {
+      if (wanted.isEmpty() || wanted.contains(name)) {
+        run.run();
+      }
+    });
   }
 
   private View swarm(int nodes, int services, IntFunction<ServiceSpec> spec) {

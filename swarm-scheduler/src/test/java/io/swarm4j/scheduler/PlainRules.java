@@ -64,12 +64,11 @@ final class PlainRules {
       }
     }
     return others().stream()
-        .allMatch(
-            other ->
-                other.task().placement().affinities().stream()
-                    .filter(rule -> rule.isRequired() && rule.kind() == Kind.APART)
-                    .filter(rule -> rule.service().equals(spec.name()))
-                    .allMatch(rule -> around(other.name(), rule.attribute(), node) == 0));
+        .allMatch(other ->
+            other.task().placement().affinities().stream()
+                .filter(rule -> rule.isRequired() && rule.kind() == Kind.APART)
+                .filter(rule -> rule.service().equals(spec.name()))
+                .allMatch(rule -> around(other.name(), rule.attribute(), node) == 0));
   }
 
   int wishes(Node node) {

@@ -93,9 +93,8 @@ final class ReferencePlacement {
         && (gpus(wanted.generic()) == 0 || gpus(wanted.generic()) <= gpus)
         && spec.task().placement().allows(node)
         && hostPorts(spec).stream()
-            .noneMatch(
-                port ->
-                    heldOn(node, each -> hostPorts(view.specOf(each)).contains(port) ? 1 : 0) > 0)
+            .noneMatch(port ->
+                heldOn(node, each -> hostPorts(view.specOf(each)).contains(port) ? 1 : 0) > 0)
         && (most == 0 || count(node, each -> each.serviceId().equals(service) ? 1 : 0) < most);
   }
 
@@ -157,11 +156,10 @@ final class ReferencePlacement {
   private long weighingFailures(Task task, Node node) {
     long failures =
         view.tasksOf(task.serviceId()).stream()
-            .filter(
-                other ->
-                    other.state() == TaskState.FAILED
-                        && node.id().equals(other.nodeId())
-                        && other.specVersion() == task.specVersion())
+            .filter(other ->
+                other.state() == TaskState.FAILED
+                    && node.id().equals(other.nodeId())
+                    && other.specVersion() == task.specVersion())
             .count();
     return failures >= 5 ? failures : 0;
   }

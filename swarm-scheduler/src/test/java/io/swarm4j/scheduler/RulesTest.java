@@ -151,10 +151,9 @@ class RulesTest {
 
     assertThat(world.explain(world.task(web)).verdicts())
         .filteredOn(verdict -> verdict.node().hostname().startsWith("a"))
-        .allSatisfy(
-            verdict ->
-                assertThat(((Verdict.Refused) verdict).refusals())
-                    .extracting(Verdict.Refusal::text)
-                    .contains("a task of batch is on node.labels.zone=a"));
+        .allSatisfy(verdict ->
+            assertThat(((Verdict.Refused) verdict).refusals())
+                .extracting(Verdict.Refusal::text)
+                .contains("a task of batch is on node.labels.zone=a"));
   }
 }

@@ -131,15 +131,14 @@ final class World implements Control {
   NodeId node(String name, Map<String, String> labels, NodeDescription description) {
     NodeId id = ids.node();
     nodes.put(name, id);
-    change(
-        tx ->
-            tx.put(
-                NodeBuilder.builder()
-                    .id(id)
-                    .spec(new NodeSpec(null, labels, NodeRole.WORKER, Availability.ACTIVE))
-                    .description(description)
-                    .status(new NodeStatus(NodeState.READY, "", "10.0.0." + nodes.size(), now))
-                    .build()));
+    change(tx ->
+        tx.put(
+            NodeBuilder.builder()
+                .id(id)
+                .spec(new NodeSpec(null, labels, NodeRole.WORKER, Availability.ACTIVE))
+                .description(description)
+                .status(new NodeStatus(NodeState.READY, "", "10.0.0." + nodes.size(), now))
+                .build()));
     return id;
   }
 
@@ -180,12 +179,11 @@ final class World implements Control {
 
   /** Adds pending tasks until the service has the given number. */
   void scale(Service service, int replicas) {
-    change(
-        tx -> {
-          for (int slot = tx.tasksOf(service.id()).size() + 1; slot <= replicas; slot++) {
-            tx.put(pending(tx.service(service.id()), slot));
-          }
-        });
+    change(tx -> {
+      for (int slot = tx.tasksOf(service.id()).size() + 1; slot <= replicas; slot++) {
+        tx.put(pending(tx.service(service.id()), slot));
+      }
+    });
   }
 
   Task pending(Service service, int slot) {

@@ -33,8 +33,8 @@ final class Balance implements JvmImage {
           String.format(
               Locale.ROOT,
               """
-          {"balance":%d,"customer":%s,"servedBy":"%s"}\
-          """,
+              {"balance":%d,"customer":%s,"servedBy":"%s"}\
+              """,
               id.hashCode() % 1000,
               customer.body().strip(),
               task.name()));

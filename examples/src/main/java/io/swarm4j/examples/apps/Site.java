@@ -185,10 +185,9 @@ final class Site {
   private Reply critical(AppRequest request) {
     int code = Integer.parseInt(request.query().getOrDefault("code", "1"));
     return Reply.text(500, "critical failure: the app is shutting down with code " + code)
-        .then(
-            () -> {
-              task.err().println("critical failure, requested by " + text(request.remote()));
-              task.exit(code);
-            });
+        .then(() -> {
+          task.err().println("critical failure, requested by " + text(request.remote()));
+          task.exit(code);
+        });
   }
 }

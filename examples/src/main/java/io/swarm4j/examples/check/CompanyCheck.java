@@ -126,15 +126,14 @@ public final class CompanyCheck {
   private void traffic() {
     swarm
         .nodeAddresses()
-        .forEach(
-            (node, address) ->
-                list.check(
-                    "published port answers on " + node,
-                    () -> {
-                      InetSocketAddress server = company.at(address);
-                      company.get(server, "/");
-                      return server.getHostString() + ":" + server.getPort();
-                    }));
+        .forEach((node, address) ->
+            list.check(
+                "published port answers on " + node,
+                () -> {
+                  InetSocketAddress server = company.at(address);
+                  company.get(server, "/");
+                  return server.getHostString() + ":" + server.getPort();
+                }));
     InetSocketAddress localhost = company.at("127.0.0.1");
     if (swarm.portProblems().isEmpty()) {
       list.check(
@@ -286,10 +285,9 @@ public final class CompanyCheck {
               worker + " down",
               view ->
                   view.nodes().stream()
-                      .anyMatch(
-                          node ->
-                              node.hostname().equals(worker)
-                                  && node.status().state() == NodeState.DOWN));
+                      .anyMatch(node ->
+                          node.hostname().equals(worker)
+                              && node.status().state() == NodeState.DOWN));
           expectCounts();
           long millis = (System.nanoTime() - start) / 1_000_000;
           company.expectSpread("/inspect", company.balance());

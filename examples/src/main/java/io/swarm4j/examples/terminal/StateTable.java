@@ -45,19 +45,18 @@ public final class StateTable {
     TextTable table = new TextTable("NODE", "ROLE", "STATUS", "AVAILABILITY", "TASKS", "ADDRESS");
     view.nodes().stream()
         .sorted(Comparator.comparing(Node::hostname))
-        .forEach(
-            node ->
-                table.row(
-                    node.hostname(),
-                    lower(node.role()),
-                    new Cell(
-                        lower(node.status().state()),
-                        node.status().state() == NodeState.READY ? Style.GOOD : Style.BAD),
-                    lower(node.spec().availability()),
-                    view.tasksOn(node.id()).stream()
-                        .filter(task -> task.state() == TaskState.RUNNING && task.isDesiredAlive())
-                        .count(),
-                    node.status().address()));
+        .forEach(node ->
+            table.row(
+                node.hostname(),
+                lower(node.role()),
+                new Cell(
+                    lower(node.status().state()),
+                    node.status().state() == NodeState.READY ? Style.GOOD : Style.BAD),
+                lower(node.spec().availability()),
+                view.tasksOn(node.id()).stream()
+                    .filter(task -> task.state() == TaskState.RUNNING && task.isDesiredAlive())
+                    .count(),
+                node.status().address()));
     return table;
   }
 
@@ -66,14 +65,13 @@ public final class StateTable {
     view.services().stream()
         .filter(service -> !service.isRemoved())
         .sorted(Comparator.comparing(Service::name))
-        .forEach(
-            service ->
-                table.row(
-                    service.name(),
-                    replicas(view, service),
-                    ports(service),
-                    service.updateStatus() == null ? "" : lower(service.updateStatus().state()),
-                    service.spec().task().container().image()));
+        .forEach(service ->
+            table.row(
+                service.name(),
+                replicas(view, service),
+                ports(service),
+                service.updateStatus() == null ? "" : lower(service.updateStatus().state()),
+                service.spec().task().container().image()));
     return table;
   }
 
@@ -107,15 +105,14 @@ public final class StateTable {
                 .thenComparing(Task::slot)
                 .thenComparing(Task::isDesiredAlive, Comparator.reverseOrder())
                 .thenComparing(task -> task.meta().createdAt(), Comparator.reverseOrder()))
-        .forEach(
-            task ->
-                table.row(
-                    task.isDesiredAlive() ? view.nameOf(task) : " \\ " + view.nameOf(task),
-                    task.id().toString().substring(0, 8),
-                    nodeName(view, task),
-                    new Cell(task.state().text(), style(task)),
-                    age(Duration.between(task.status().at(), now)),
-                    Reasons.brief(Relocation.remark(view, task))));
+        .forEach(task ->
+            table.row(
+                task.isDesiredAlive() ? view.nameOf(task) : " \\ " + view.nameOf(task),
+                task.id().toString().substring(0, 8),
+                nodeName(view, task),
+                new Cell(task.state().text(), style(task)),
+                age(Duration.between(task.status().at(), now)),
+                Reasons.brief(Relocation.remark(view, task))));
     return table;
   }
 

@@ -18,14 +18,13 @@ public final class Visible {
     }
     StringBuilder shown = new StringBuilder();
     text.chars()
-        .forEach(
-            each -> {
-              if (needsEscape(each)) {
-                shown.append(String.format(Locale.ROOT, "\\u%04x", each));
-              } else {
-                shown.append((char) each);
-              }
-            });
+        .forEach(each -> {
+          if (needsEscape(each)) {
+            shown.append(String.format(Locale.ROOT, "\\u%04x", each));
+          } else {
+            shown.append((char) each);
+          }
+        });
     return shown.toString();
   }
 

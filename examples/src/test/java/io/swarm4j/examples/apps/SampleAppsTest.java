@@ -109,11 +109,10 @@ class SampleAppsTest {
             swarm.await(
                 view ->
                     view.tasksOf(service.id()).stream()
-                        .anyMatch(
-                            task ->
-                                task.state() == TaskState.FAILED
-                                    && task.status().reason() instanceof Reason.Exited exited
-                                    && exited.exitCode() == 7),
+                        .anyMatch(task ->
+                            task.state() == TaskState.FAILED
+                                && task.status().reason() instanceof Reason.Exited exited
+                                && exited.exitCode() == 7),
                 LIMIT))
         .isTrue();
   }
@@ -159,9 +158,8 @@ class SampleAppsTest {
             swarm.await(
                 view ->
                     view.tasksOf(view.serviceNamed("health_calc").id()).stream()
-                        .anyMatch(
-                            task ->
-                                task.state() == TaskState.RUNNING && !before.contains(task.id())),
+                        .anyMatch(task ->
+                            task.state() == TaskState.RUNNING && !before.contains(task.id())),
                 LIMIT))
         .isTrue();
     assertThat(swarm.services().await("health_calc", LIMIT).isConverged()).isTrue();

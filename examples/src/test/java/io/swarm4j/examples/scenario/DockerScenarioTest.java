@@ -38,11 +38,8 @@ abstract class DockerScenarioTest extends ScenarioTest {
   Swarm.Builder machines(Swarm.Builder builder) {
     return builder
         .addresses(Subnet.parse(HOSTS.addresses()))
-        .runtime(
-            (node, time, loop) ->
-                DockerRuntime.builder(time, "lab")
-                    .engine(EngineAddress.of(engine().uri()))
-                    .build());
+        .runtime((node, time, loop) ->
+            DockerRuntime.builder(time, "lab").engine(EngineAddress.of(engine().uri())).build());
   }
 
   /** Returns the id of the task's running container. */

@@ -30,11 +30,10 @@ class OneDockerNodeScenarioTest extends DockerScenarioTest {
             SwarmNode.builder(folder.resolve("node"))
                 .hostname("m1")
                 .listen("127.0.0.1:0")
-                .runtime(
-                    (options, time, loop) ->
-                        DockerRuntime.builder(time, "one-node")
-                            .engine(EngineAddress.of(engine().uri()))
-                            .build())
+                .runtime((options, time, loop) ->
+                    DockerRuntime.builder(time, "one-node")
+                        .engine(EngineAddress.of(engine().uri()))
+                        .build())
                 .start();
         EngineApi api =
             EngineApi.of(NodeSeat.of(node)).unixSocket(folder.resolve("node.sock")).start()) {

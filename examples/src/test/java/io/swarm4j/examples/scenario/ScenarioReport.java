@@ -83,14 +83,13 @@ public final class ScenarioReport implements TestExecutionListener {
       }
     }
     Map<String, String> results = new TreeMap<>();
-    tests.forEach(
-        (id, outcomes) ->
-            results.put(
-                id,
-                outcomes.values().stream()
-                    .filter(outcome -> !outcome.equals("pass"))
-                    .findFirst()
-                    .orElse("pass")));
+    tests.forEach((id, outcomes) ->
+        results.put(
+            id,
+            outcomes.values().stream()
+                .filter(outcome -> !outcome.equals("pass"))
+                .findFirst()
+                .orElse("pass")));
     return results;
   }
 

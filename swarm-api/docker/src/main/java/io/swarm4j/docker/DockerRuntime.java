@@ -265,11 +265,10 @@ public final class DockerRuntime implements Runtime {
 
   @Override
   public CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
-    return work.call(
-        () -> {
-          EngineVolumes.delete(engine, server.owned(), scope, name);
-          return true;
-        });
+    return work.call(() -> {
+      EngineVolumes.delete(engine, server.owned(), scope, name);
+      return true;
+    });
   }
 
   @Override
@@ -302,11 +301,10 @@ public final class DockerRuntime implements Runtime {
                 }
                 return true;
               })
-          .exceptionally(
-              failure -> {
-                LOG.debug("Unneeded images are removed at a later try.", failure);
-                return false;
-              });
+          .exceptionally(failure -> {
+            LOG.debug("Unneeded images are removed at a later try.", failure);
+            return false;
+          });
     }
   }
 
@@ -402,11 +400,10 @@ public final class DockerRuntime implements Runtime {
             () -> true)
         .whenComplete((done, failure) -> recovering = false)
         .thenCompose(Adoption::result)
-        .thenApply(
-            containers -> {
-              recovered = true;
-              return containers;
-            })
+        .thenApply(containers -> {
+          recovered = true;
+          return containers;
+        })
         .applyToEither(released, containers -> containers);
   }
 

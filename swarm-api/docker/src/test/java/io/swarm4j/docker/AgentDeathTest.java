@@ -48,11 +48,10 @@ class AgentDeathTest {
               // With the default period, a node that needs over 30 s to register loses its tasks.
               .cluster(ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofSeconds(30)))
               .startTimeout(Duration.ofMinutes(2))
-              .runtime(
-                  (node, time, loop) ->
-                      DockerRuntime.builder(time, "death-test")
-                          .engine(EngineAddress.of(args[0]))
-                          .build())
+              .runtime((node, time, loop) ->
+                  DockerRuntime.builder(time, "death-test")
+                      .engine(EngineAddress.of(args[0]))
+                      .build())
               .start()) {
         ServiceSpec web = ServiceSpec.of("web", "swarm4j/customer");
         if (swarm.services().list().isEmpty()) {
@@ -103,14 +102,13 @@ class AgentDeathTest {
       assertThat(containers()).isEqualTo(running).hasSize(2);
 
       CountDownLatch between = new CountDownLatch(1);
-      proxy.rule(
-          request -> {
-            if (!request.endsWith("/start")) {
-              return Fate.PASS;
-            }
-            between.countDown();
-            return new Fate.Hold(new CountDownLatch(1));
-          });
+      proxy.rule(request -> {
+        if (!request.endsWith("/start")) {
+          return Fate.PASS;
+        }
+        between.countDown();
+        return new Fate.Hold(new CountDownLatch(1));
+      });
       Process second = live(proxy.address().toString(), 3);
       assertThat(between.await(150, TimeUnit.SECONDS)).isTrue();
       kill(second);

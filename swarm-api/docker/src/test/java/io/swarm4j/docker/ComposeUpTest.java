@@ -425,13 +425,12 @@ class ComposeUpTest {
             Swarm.builder()
                 .runtime(DockerRuntime.factory(docker -> docker.engine(proxy.address())))
                 .start()) {
-      proxy.rule(
-          request -> {
-            if (request.contains("/start") && starting.complete(true)) {
-              released.join();
-            }
-            return EngineProxy.Fate.PASS;
-          });
+      proxy.rule(request -> {
+        if (request.contains("/start") && starting.complete(true)) {
+          released.join();
+        }
+        return EngineProxy.Fate.PASS;
+      });
       try {
         shop.write(file.formatted("db"));
         shop.deploy(swarm);

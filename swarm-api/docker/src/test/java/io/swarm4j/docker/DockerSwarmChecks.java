@@ -105,12 +105,11 @@ record DockerSwarmChecks(String engine, String image, Path directory) {
   Swarm.Builder builder() {
     return Swarm.builder()
         .runtime(
-            DockerRuntime.factory(
-                docker ->
-                    docker
-                        .engine(EngineAddress.of(engine))
-                        .pull(PullPolicy.NEVER)
-                        .callback("always", task -> true)));
+            DockerRuntime.factory(docker ->
+                docker
+                    .engine(EngineAddress.of(engine))
+                    .pull(PullPolicy.NEVER)
+                    .callback("always", task -> true)));
   }
 
   String docker(String... words) {

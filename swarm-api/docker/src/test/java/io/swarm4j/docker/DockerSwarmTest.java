@@ -81,11 +81,10 @@ class DockerSwarmTest {
 
   static List<String> allChecks() {
     return Stream.of(DockerSwarmChecks.class.getDeclaredMethods())
-        .filter(
-            method ->
-                Modifier.isPublic(method.getModifiers())
-                    && !Modifier.isStatic(method.getModifiers())
-                    && method.getReturnType() == void.class)
+        .filter(method ->
+            Modifier.isPublic(method.getModifiers())
+                && !Modifier.isStatic(method.getModifiers())
+                && method.getReturnType() == void.class)
         .map(Method::getName)
         .sorted()
         .toList();
@@ -309,11 +308,10 @@ class DockerSwarmTest {
 
   private Swarm.Builder plain() {
     return Swarm.builder()
-        .runtime(
-            (node, time, loop) ->
-                DockerRuntime.builder(time, "plain/" + node.name())
-                    .engine(EngineAddress.of(host.uri()))
-                    .build());
+        .runtime((node, time, loop) ->
+            DockerRuntime.builder(time, "plain/" + node.name())
+                .engine(EngineAddress.of(host.uri()))
+                .build());
   }
 
   @Test

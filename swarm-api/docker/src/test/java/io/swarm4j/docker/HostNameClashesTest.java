@@ -54,21 +54,19 @@ class HostNameClashesTest {
 
   private Swarm.Builder builder(String kind) {
     Map.of("DOCKER_HOST", host.uri(), "swarm4j.helper-image", image)
-        .forEach(
-            (name, value) -> {
-              System.setProperty(name, value);
-              resources.own(() -> System.clearProperty(name));
-            });
+        .forEach((name, value) -> {
+          System.setProperty(name, value);
+          resources.own(() -> System.clearProperty(name));
+        });
     return switch (kind) {
       case "containers" -> Swarm.builder().containers();
       case "docker" -> new DockerSwarmChecks(host.uri(), image, directory).builder().workers(1);
       default ->
           Swarm.builder()
-              .runtime(
-                  (node, time, loop) ->
-                      DockerRuntime.builder(time, "clashes")
-                          .engine(EngineAddress.of(host.uri()))
-                          .build());
+              .runtime((node, time, loop) ->
+                  DockerRuntime.builder(time, "clashes")
+                      .engine(EngineAddress.of(host.uri()))
+                      .build());
     };
   }
 

@@ -29,14 +29,13 @@ final class KernelEvidence {
         text.append("  ").append(task).append('\n');
         if (!task.state().isTerminal()) {
           task.attachments()
-              .forEach(
-                  at ->
-                      probes
-                          .append("echo ")
-                          .append(at.address())
-                          .append(" $(curl -sS -m 2 http://")
-                          .append(at.address())
-                          .append("/ 2>&1);"));
+              .forEach(at ->
+                  probes
+                      .append("echo ")
+                      .append(at.address())
+                      .append(" $(curl -sS -m 2 http://")
+                      .append(at.address())
+                      .append("/ 2>&1);"));
         }
       }
     }

@@ -186,10 +186,9 @@ class KernelIpv6AndLanTest {
           Stream.of("192.168.7.9", "fd5a:97::9")
               .map(address -> "busybox ping -c 1 -w 3 " + address)
               .toList();
-      pings.forEach(
-          ping ->
-              Polling.until(
-                  "an answer", () -> from(task, ping + " || true").contains(" 0% packet loss")));
+      pings.forEach(ping ->
+          Polling.until(
+              "an answer", () -> from(task, ping + " || true").contains(" 0% packet loss")));
       assertThat(notices(Notice.Kind.PRIVATE_NETWORK_OPEN))
           .extracting(Notice::subject)
           .containsExactly("node w1");
@@ -216,9 +215,8 @@ class KernelIpv6AndLanTest {
       assertThat(notices(Notice.Kind.PRIVATE_NETWORK_OPEN)).hasSize(1);
       List<String> others = HOSTS.host(1).shell("nft list tables").lines().toList();
       HOSTS.host(1).shell("nft -f " + file + " && nft -f " + file);
-      pings.forEach(
-          ping ->
-              assertThatThrownBy(() -> from(task, ping)).hasMessageContaining("100% packet loss"));
+      pings.forEach(ping ->
+          assertThatThrownBy(() -> from(task, ping)).hasMessageContaining("100% packet loss"));
       assertThat(HOSTS.host(1).shell("nft list tables").lines()).containsAll(others);
       assertThat(HOSTS.host(1).shell("nft list table inet site | grep -c drop")).isEqualTo("2");
       assertThat(notices(Notice.Kind.PRIVATE_NETWORK_OPEN)).isEmpty();

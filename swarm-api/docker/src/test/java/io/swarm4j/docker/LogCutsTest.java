@@ -51,20 +51,19 @@ class LogCutsTest {
    */
   private static AtomicInteger cut(EngineProxy proxy, int bytes, boolean inGoodOrder) {
     AtomicInteger requests = new AtomicInteger();
-    proxy.rule(
-        request -> {
-          if (!request.contains("/logs?")) {
-            return Fate.PASS;
-          }
-          int number = requests.getAndIncrement();
-          if (number == CUTS) {
-            return new Fate.Refuse("wedged");
-          }
-          if (number == CUTS + 1 && inGoodOrder) {
-            return new Fate.Empty();
-          }
-          return number < CUTS ? new Fate.CutAfter((number + 1) * bytes) : Fate.PASS;
-        });
+    proxy.rule(request -> {
+      if (!request.contains("/logs?")) {
+        return Fate.PASS;
+      }
+      int number = requests.getAndIncrement();
+      if (number == CUTS) {
+        return new Fate.Refuse("wedged");
+      }
+      if (number == CUTS + 1 && inGoodOrder) {
+        return new Fate.Empty();
+      }
+      return number < CUTS ? new Fate.CutAfter((number + 1) * bytes) : Fate.PASS;
+    });
     return requests;
   }
 

@@ -69,27 +69,25 @@ class OperatorComparisonTest {
     }
 
     void run(String command) {
-      containers.forEach(
-          (service, id) ->
-              host.shell(
-                  "docker -H "
-                      + host.uri()
-                      + " "
-                      + command.replace("ID", id).replace("SERVICE", service)));
+      containers.forEach((service, id) ->
+          host.shell(
+              "docker -H "
+                  + host.uri()
+                  + " "
+                  + command.replace("ID", id).replace("SERVICE", service)));
     }
 
     void expect(Outcome expected) {
-      containers.forEach(
-          (service, id) ->
-              Polling.until(
-                  service + " to be " + expected,
-                  () -> {
-                    String now = running.apply(service);
-                    return expected
-                        == (now.isEmpty()
-                            ? Outcome.DOWN
-                            : now.equals(id) ? Outcome.KEPT : Outcome.REPLACED);
-                  }));
+      containers.forEach((service, id) ->
+          Polling.until(
+              service + " to be " + expected,
+              () -> {
+                String now = running.apply(service);
+                return expected
+                    == (now.isEmpty()
+                        ? Outcome.DOWN
+                        : now.equals(id) ? Outcome.KEPT : Outcome.REPLACED);
+              }));
       if (expected == Outcome.KEPT) {
         // A replacement that comes late would follow the next few health checks.
         Polling.throughout(
@@ -264,13 +262,13 @@ class OperatorComparisonTest {
     // The next engine needs the mounts of this one, or it could not run health checks.
     String script =
         """
-  pid=$(cat "$0/dockerd.pid")
-  mapfile -d '' command < /proc/$pid/cmdline
-  mapfile -d '' variables < /proc/$pid/environ
-  exec 3< /proc/$pid/ns/mnt 4< /proc/$pid/ns/uts 5< /proc/$pid/ns/net
-  echo held; read -r _
-  exec env -i "${variables[@]}" nsenter -m/dev/fd/3 -u/dev/fd/4 -n/dev/fd/5 "${command[@]}" >> "$0/log" 2>&1
-  """;
+        pid=$(cat "$0/dockerd.pid")
+        mapfile -d '' command < /proc/$pid/cmdline
+        mapfile -d '' variables < /proc/$pid/environ
+        exec 3< /proc/$pid/ns/mnt 4< /proc/$pid/ns/uts 5< /proc/$pid/ns/net
+        echo held; read -r _
+        exec env -i "${variables[@]}" nsenter -m/dev/fd/3 -u/dev/fd/4 -n/dev/fd/5 "${command[@]}" >> "$0/log" 2>&1
+        """;
     Process next =
         new ProcessBuilder("bash", "-c", script, host.socket().getParent().toString()).start();
     assertThat(next.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("held");

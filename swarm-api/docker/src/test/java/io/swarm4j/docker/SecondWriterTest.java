@@ -217,12 +217,11 @@ class SecondWriterTest {
         Swarm.builder()
             .workers(1)
             .network(false)
-            .runtime(
-                (node, time, loop) ->
-                    DockerRuntime.builder(time, volume + "/" + node.name())
-                        .engine(engine)
-                        .pull(PullPolicy.NEVER)
-                        .build())
+            .runtime((node, time, loop) ->
+                DockerRuntime.builder(time, volume + "/" + node.name())
+                    .engine(engine)
+                    .pull(PullPolicy.NEVER)
+                    .build())
             .start();
     swarms.add(swarm);
 
@@ -251,13 +250,12 @@ class SecondWriterTest {
       Swarm swarm = start("data", 0);
       AtomicInteger lists = new AtomicInteger();
       AtomicBoolean broken = new AtomicBoolean();
-      proxy.rule(
-          request -> {
-            broken.compareAndSet(false, request.contains("/containers/create?name=db"));
-            boolean isList = request.contains("/containers/json");
-            lists.addAndGet(isList ? 1 : 0);
-            return isList && broken.get() ? new Fate.Refuse("the store is damaged") : Fate.PASS;
-          });
+      proxy.rule(request -> {
+        broken.compareAndSet(false, request.contains("/containers/create?name=db"));
+        boolean isList = request.contains("/containers/json");
+        lists.addAndGet(isList ? 1 : 0);
+        return isList && broken.get() ? new Fate.Refuse("the store is damaged") : Fate.PASS;
+      });
       run(
           swarm,
           ServiceSpec.of("web", PLAIN).withArgs("sleep", "600").withStopGrace(Duration.ZERO));

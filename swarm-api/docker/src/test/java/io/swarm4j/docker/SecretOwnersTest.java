@@ -154,11 +154,10 @@ class SecretOwnersTest {
 
   @Test
   void noArchiveIsUnpackedAcrossTheLink() {
-    proxy.rule(
-        request ->
-            request.matches("PUT .*path=%2F(var)?&.*")
-                ? new Fate.Refuse("path escapes from parent")
-                : Fate.PASS);
+    proxy.rule(request ->
+        request.matches("PUT .*path=%2F(var)?&.*")
+            ? new Fate.Refuse("path escapes from parent")
+            : Fate.PASS);
 
     run("/var/run/app/key", "400", ChangePolicy.HOT, null);
 
@@ -169,9 +168,8 @@ class SecretOwnersTest {
   @ParameterizedTest
   @CsvSource({"HOT, ", "NONE, read-only"})
   void theFilesStayInMemoryIfTheEngineRefusesTheCopy(ChangePolicy policy, String place) {
-    proxy.rule(
-        request ->
-            request.startsWith("PUT") ? new Fate.Refuse("forbidden by a plugin") : Fate.PASS);
+    proxy.rule(request ->
+        request.startsWith("PUT") ? new Fate.Refuse("forbidden by a plugin") : Fate.PASS);
 
     run("/run/secrets/key", "400", policy, place);
 

@@ -147,11 +147,10 @@ class StoppedCommandsTest {
                 .start()) {
       behind.services().create(swarm.services().get("db").spec());
       behind.services().awaitConverged("db", LIMIT);
-      proxy.rule(
-          request ->
-              request.matches("GET .*/exec/.*")
-                  ? new EngineProxy.Fate.Refuse("out of order")
-                  : EngineProxy.Fate.PASS);
+      proxy.rule(request ->
+          request.matches("GET .*/exec/.*")
+              ? new EngineProxy.Fate.Refuse("out of order")
+              : EngineProxy.Fate.PASS);
 
       assertThatThrownBy(
               () -> behind.tasks().exec("db.1", List.of("sleep", "777"), Duration.ofSeconds(2)))

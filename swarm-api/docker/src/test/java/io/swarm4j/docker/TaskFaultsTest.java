@@ -92,17 +92,15 @@ class TaskFaultsTest {
   void engineRefusalsAreReportedInTheTasksAndLeaveNoContainers() throws Exception {
     Host host = HOSTS.host(0);
     try (EngineProxy proxy = new EngineProxy(dir.resolve("proxy.sock"), host.socket())) {
-      proxy.rule(
-          request ->
-              request.contains("/containers/create?name=disk.")
-                  ? new Fate.Refuse("no space left on device")
-                  : Fate.PASS);
+      proxy.rule(request ->
+          request.contains("/containers/create?name=disk.")
+              ? new Fate.Refuse("no space left on device")
+              : Fate.PASS);
       try (Swarm swarm =
           Swarm.builder()
               .network(false)
-              .runtime(
-                  (node, time, loop) ->
-                      DockerRuntime.builder(time, OWNER).engine(proxy.address()).build())
+              .runtime((node, time, loop) ->
+                  DockerRuntime.builder(time, OWNER).engine(proxy.address()).build())
               .start()) {
         ALL.forEach(broken -> swarm.services().create(broken.spec()));
 

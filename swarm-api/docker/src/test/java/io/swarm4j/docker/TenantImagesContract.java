@@ -248,10 +248,8 @@ abstract class TenantImagesContract {
               acme.await(
                   view ->
                       view.tasksOf(first.serviceId()).stream()
-                          .anyMatch(
-                              task ->
-                                  !task.id().equals(first.id())
-                                      && task.state() == TaskState.RUNNING),
+                          .anyMatch(task ->
+                              !task.id().equals(first.id()) && task.state() == TaskState.RUNNING),
                   LIMIT))
           .isTrue();
     }

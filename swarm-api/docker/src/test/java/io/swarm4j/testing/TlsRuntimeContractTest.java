@@ -90,10 +90,9 @@ class TlsRuntimeContractTest extends RuntimeContract {
         dir.resolve("ca.pem"),
         Files.readAllBytes(ENGINE.overTls().certificates().resolve("ca.pem")));
 
-    assertThatThrownBy(
-            () ->
-                EngineConnection.open(
-                    new EngineAddress(ENGINE.overTls().uri(), dir), Duration.ofMinutes(1)))
+    assertThatThrownBy(() ->
+            EngineConnection.open(
+                new EngineAddress(ENGINE.overTls().uri(), dir), Duration.ofMinutes(1)))
         .hasMessageContainingAll("has rejected the client certificate in " + dir, "cert.pem")
         .hasMessageNotContaining("start the engine");
   }

@@ -49,47 +49,45 @@ final class AttachmentReader {
     if (named.isEmpty()) {
       named.put(Definitions.DEFAULT_NETWORK, service.at("networks"));
     }
-    named.forEach(
-        (key, at) -> {
-          ComposeFields fields =
-              longForm ? ComposeFields.optional(at, KEYS) : ComposeFields.empty(at, KEYS);
-          Definition<NetworkSpec> network =
-              definitions.use(
-                  definitions.networks(),
-                  "network",
-                  key,
-                  at,
-                  () ->
-                      "add 'networks: {"
-                          + Value.shorten(key)
-                          + (PREDEFINED_NETWORKS.contains(key) ? ": {external: true}}'" : ": }'"));
-          Ip address = address(fields, mode);
-          List<String> aliases = fields.texts("aliases");
-          if (network != null) {
-            Set<String> names = new LinkedHashSet<>(aliases);
-            if (!PREDEFINED_NETWORKS.contains(network.name())) {
-              names.add(shortName);
-            }
-            attachments.add(
-                new Placed<>(
-                    new NetworkAttachmentSpec(
-                        network.name(), List.copyOf(names), address, fields.textMap("driver_opts")),
-                    at));
-          }
-        });
+    named.forEach((key, at) -> {
+      ComposeFields fields =
+          longForm ? ComposeFields.optional(at, KEYS) : ComposeFields.empty(at, KEYS);
+      Definition<NetworkSpec> network =
+          definitions.use(
+              definitions.networks(),
+              "network",
+              key,
+              at,
+              () ->
+                  "add 'networks: {"
+                      + Value.shorten(key)
+                      + (PREDEFINED_NETWORKS.contains(key) ? ": {external: true}}'" : ": }'"));
+      Ip address = address(fields, mode);
+      List<String> aliases = fields.texts("aliases");
+      if (network != null) {
+        Set<String> names = new LinkedHashSet<>(aliases);
+        if (!PREDEFINED_NETWORKS.contains(network.name())) {
+          names.add(shortName);
+        }
+        attachments.add(
+            new Placed<>(
+                new NetworkAttachmentSpec(
+                    network.name(), List.copyOf(names), address, fields.textMap("driver_opts")),
+                at));
+      }
+    });
     return attachments;
   }
 
   private static @Nullable Ip ip(Value value) {
     return value.textIfAny() == null
         ? null
-        : value.parseOrDrop(
-            text -> {
-              if (!NetworkReader.isIp(text)) {
-                throw new IllegalArgumentException("is not an address; write one such as 10.0.1.2");
-              }
-              return Ip.parse(text);
-            });
+        : value.parseOrDrop(text -> {
+          if (!NetworkReader.isIp(text)) {
+            throw new IllegalArgumentException("is not an address; write one such as 10.0.1.2");
+          }
+          return Ip.parse(text);
+        });
   }
 
   private static @Nullable Ip address(ComposeFields fields, ServiceMode mode) {

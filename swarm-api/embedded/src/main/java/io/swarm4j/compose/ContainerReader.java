@@ -143,9 +143,8 @@ final class ContainerReader {
     if (section.isMapping()) {
       section
           .mapping()
-          .forEach(
-              (name, value) ->
-                  value.listOrOne().forEach(each -> host(hosts, name, each.text(), each)));
+          .forEach((name, value) ->
+              value.listOrOne().forEach(each -> host(hosts, name, each.text(), each)));
       return hosts;
     }
     for (Value item : section.list()) {
@@ -215,23 +214,22 @@ final class ContainerReader {
     List<Placed<Ulimit>> ulimits = new ArrayList<>();
     service
         .mapping("ulimits")
-        .forEach(
-            (name, value) -> {
-              ComposeFields both = value.isMapping() ? ComposeFields.of(value, ULIMIT) : null;
-              if (both != null) {
-                both.required("soft", "write the soft limit");
-                both.required("hard", "write the hard limit");
-              }
-              Long soft = both == null ? value.integer() : both.map("soft", Value::integer);
-              Long hard = both == null ? soft : both.map("hard", Value::integer);
-              if (soft != null && hard != null) {
-                Ulimit ulimit =
-                    value.reading().build(Origins.at(value), () -> new Ulimit(name, soft, hard));
-                if (ulimit != null) {
-                  ulimits.add(new Placed<>(ulimit, value));
-                }
-              }
-            });
+        .forEach((name, value) -> {
+          ComposeFields both = value.isMapping() ? ComposeFields.of(value, ULIMIT) : null;
+          if (both != null) {
+            both.required("soft", "write the soft limit");
+            both.required("hard", "write the hard limit");
+          }
+          Long soft = both == null ? value.integer() : both.map("soft", Value::integer);
+          Long hard = both == null ? soft : both.map("hard", Value::integer);
+          if (soft != null && hard != null) {
+            Ulimit ulimit =
+                value.reading().build(Origins.at(value), () -> new Ulimit(name, soft, hard));
+            if (ulimit != null) {
+              ulimits.add(new Placed<>(ulimit, value));
+            }
+          }
+        });
     return ulimits;
   }
 }

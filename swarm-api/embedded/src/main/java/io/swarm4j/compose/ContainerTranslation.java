@@ -221,11 +221,10 @@ record ContainerTranslation(
             : new Value(reading, Tree.scalar(section.mark(), "."), section.path());
     settings.put(
         "build.context",
-        context.parse(
-            path ->
-                path.matches(".*://.*|git@.*")
-                    ? path
-                    : reading.files().resolve(path, reading.variables())));
+        context.parse(path ->
+            path.matches(".*://.*|git@.*")
+                ? path
+                : reading.files().resolve(path, reading.variables())));
     BUILD_TEXTS.forEach(key -> settings.put("build." + key, fields.text(key)));
     for (String key : List.of("no_cache", "pull")) {
       settings.put("build." + key, fields.bool(key) ? true : null);
@@ -371,12 +370,11 @@ record ContainerTranslation(
   /** Parses the settings that {@link #read} and {@link #build} have collected. */
   static EngineOptions optionsOf(Map<String, @Nullable Object> settings) {
     Map<String, String> labels = new TreeMap<>();
-    settings.forEach(
-        (key, value) -> {
-          if (value != null) {
-            labels.put(EngineLabels.PREFIX + key, value.toString());
-          }
-        });
+    settings.forEach((key, value) -> {
+      if (value != null) {
+        labels.put(EngineLabels.PREFIX + key, value.toString());
+      }
+    });
     return EngineOptions.of(labels);
   }
 }

@@ -145,12 +145,11 @@ final class DockerTranslation {
     if (value != null) {
       value
           .reading()
-          .leniently(
-              () -> {
-                if (value.textIfAny() != null) {
-                  Optional.ofNullable(value.parse(parser)).ifPresent(result::add);
-                }
-              });
+          .leniently(() -> {
+            if (value.textIfAny() != null) {
+              Optional.ofNullable(value.parse(parser)).ifPresent(result::add);
+            }
+          });
     }
     return result.isEmpty() ? null : result.get(0);
   }
@@ -233,10 +232,9 @@ final class DockerTranslation {
   /** Returns the reading, given the stack that was read without the keys. */
   DockerReading complete(Stack read) {
     List<ServiceSpec> services = new ArrayList<>(read.services());
-    services.replaceAll(
-        spec ->
-            spec.withTask(
-                changes.getOrDefault(spec.name(), UnaryOperator.identity()).apply(spec.task())));
+    services.replaceAll(spec ->
+        spec.withTask(
+            changes.getOrDefault(spec.name(), UnaryOperator.identity()).apply(spec.task())));
     services.forEach(spec -> written.remove(spec.name()));
     Stack stack =
         new Stack(

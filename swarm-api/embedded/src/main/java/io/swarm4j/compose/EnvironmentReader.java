@@ -97,20 +97,18 @@ final class EnvironmentReader {
     Map<String, String> known = new LinkedHashMap<>(earlier);
     known.putAll(reading.variables(item.mark()));
     return (item.isMapping() ? fields.at("path") : item)
-        .parse(
-            file -> {
-              Path path = reading.files().resolve(file, reading.variables());
-              if (optional && !java.nio.file.Files.exists(path)) {
-                return Map.of();
-              }
-              return raw
-                  ? lines(reading, file)
-                  : DotEnv.read(
-                      reading.files().text(path),
-                      known,
-                      (line, message) ->
-                          reading.warn(new Mark(path.toString(), line, 1), "", message));
-            });
+        .parse(file -> {
+          Path path = reading.files().resolve(file, reading.variables());
+          if (optional && !java.nio.file.Files.exists(path)) {
+            return Map.of();
+          }
+          return raw
+              ? lines(reading, file)
+              : DotEnv.read(
+                  reading.files().text(path),
+                  known,
+                  (line, message) -> reading.warn(new Mark(path.toString(), line, 1), "", message));
+        });
   }
 
   private static Map<String, String> lines(ReadContext reading, String file) {

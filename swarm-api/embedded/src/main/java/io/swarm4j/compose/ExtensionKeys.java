@@ -73,9 +73,8 @@ final class ExtensionKeys {
     }
     return Optional.of(bare)
         .filter(PATHS::containsKey)
-        .or(
-            () ->
-                NameSuggestions.of(NameSuggestions.normalize(bare), extensions.keySet())
-                    .map(extensions::get));
+        .or(() ->
+            NameSuggestions.of(NameSuggestions.normalize(bare), extensions.keySet())
+                .map(extensions::get));
   }
 }

@@ -116,20 +116,19 @@ final class GrantReader {
    * to be octal.
    */
   static @Nullable Integer mode(Value value) {
-    return value.parse(
-        text -> {
-          int mode = Quantities.mode(text);
-          if (text.matches(DECIMAL_THAT_LOOKS_OCTAL)) {
-            value.warn(
-                String.format(
-                    Locale.ROOT,
-                    "%s is read as a decimal number, which is %04o in octal; write 0%s if you mean"
-                        + " octal permissions",
-                    text,
-                    mode,
-                    text));
-          }
-          return mode;
-        });
+    return value.parse(text -> {
+      int mode = Quantities.mode(text);
+      if (text.matches(DECIMAL_THAT_LOOKS_OCTAL)) {
+        value.warn(
+            String.format(
+                Locale.ROOT,
+                "%s is read as a decimal number, which is %04o in octal; write 0%s if you mean"
+                    + " octal permissions",
+                text,
+                mode,
+                text));
+      }
+      return mode;
+    });
   }
 }

@@ -89,13 +89,12 @@ final class NetworkReader {
       Map<String, Ip> reserved = new LinkedHashMap<>();
       config
           .mapping("aux_addresses")
-          .forEach(
-              (name, address) -> {
-                Ip ip = ip(address);
-                if (ip != null) {
-                  reserved.put(name, ip);
-                }
-              });
+          .forEach((name, address) -> {
+            Ip ip = ip(address);
+            if (ip != null) {
+              reserved.put(name, ip);
+            }
+          });
       if (subnet != null) {
         Origins origins =
             Origins.at(item)

@@ -88,19 +88,17 @@ final class PayloadReader {
     ReadContext reading = source.reading();
     return switch (key) {
       case "file" ->
-          source.parse(
-              text ->
-                  new Payload(
-                      reading.files().bytes(reading.files().resolve(text, reading.variables()))));
+          source.parse(text ->
+              new Payload(
+                  reading.files().bytes(reading.files().resolve(text, reading.variables()))));
       case "environment" ->
-          source.parse(
-              text -> {
-                String value = reading.variables(source.mark()).get(text);
-                if (value == null) {
-                  throw new IllegalArgumentException("is not set in the environment; set it");
-                }
-                return Payload.of(value);
-              });
+          source.parse(text -> {
+            String value = reading.variables(source.mark()).get(text);
+            if (value == null) {
+              throw new IllegalArgumentException("is not set in the environment; set it");
+            }
+            return Payload.of(value);
+          });
       default -> source.parse(Payload::of);
     };
   }

@@ -161,15 +161,14 @@ final class PortReader {
    */
   private static @Nullable Integer single(Value value) {
     String text =
-        value.parse(
-            given -> {
-              if (given.indexOf('-') > 0 && PORTS.matcher(given).matches()) {
-                throw new IllegalArgumentException(
-                    "is a range; leave the key out to get a free port, or write the range in short"
-                        + " form, such as 3000-3010:3000");
-              }
-              return given;
-            });
+        value.parse(given -> {
+          if (given.indexOf('-') > 0 && PORTS.matcher(given).matches()) {
+            throw new IllegalArgumentException(
+                "is a range; leave the key out to get a free port, or write the range in short"
+                    + " form, such as 3000-3010:3000");
+          }
+          return given;
+        });
     return text == null ? null : value.count(LAST);
   }
 

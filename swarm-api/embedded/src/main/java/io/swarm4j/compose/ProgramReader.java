@@ -65,18 +65,17 @@ final class ProgramReader {
   private static @Nullable Program program(Value section) {
     int faults = section.reading().faultCount();
     Map<String, Value> keys = section.mapping();
-    keys.forEach(
-        (key, value) -> {
-          if (!KEYS.knows(key)) {
-            value.fault(
-                Code.INVALID,
-                key,
-                "unknown key; "
-                    + KEYS.nearest(key)
-                        .map(near -> "did you mean " + near + "?")
-                        .orElse("write one of " + KEYS.known()));
-          }
-        });
+    keys.forEach((key, value) -> {
+      if (!KEYS.knows(key)) {
+        value.fault(
+            Code.INVALID,
+            key,
+            "unknown key; "
+                + KEYS.nearest(key)
+                    .map(near -> "did you mean " + near + "?")
+                    .orElse("write one of " + KEYS.known()));
+      }
+    });
     List<String> kinds = Stream.of("jar", "main", "command").filter(keys::containsKey).toList();
     if (kinds.size() != 1) {
       section.fault(Code.INVALID, "", "x-program needs exactly one of jar, main and command");

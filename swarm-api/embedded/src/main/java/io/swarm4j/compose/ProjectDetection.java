@@ -71,9 +71,8 @@ final class ProjectDetection {
   private static boolean suggestsCompose(Yaml service, Yaml root) {
     return has(service, "build", "restart", "container_name", "links")
         || Tree.entries(Tree.get(service, "depends_on")).entrySet().stream()
-            .filter(
-                on ->
-                    Tree.text(on.getValue(), "condition").equals("service_completed_successfully"))
+            .filter(on ->
+                Tree.text(on.getValue(), "condition").equals("service_completed_successfully"))
             .anyMatch(on -> Tree.get(root, "services", on.getKey(), "deploy") == null);
   }
 

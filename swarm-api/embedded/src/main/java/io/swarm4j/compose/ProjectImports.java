@@ -87,15 +87,14 @@ final class ProjectImports {
     for (Yaml file : files) {
       Map<String, String> read =
           new Value(reading, file, "include.env_file")
-              .parse(
-                  text -> {
-                    Path path = reading.files().resolve(text, outer);
-                    return DotEnv.read(
-                        reading.files().text(path),
-                        all,
-                        (line, message) ->
-                            reading.warn(new Mark(path.toString(), line, 1), "", message));
-                  });
+              .parse(text -> {
+                Path path = reading.files().resolve(text, outer);
+                return DotEnv.read(
+                    reading.files().text(path),
+                    all,
+                    (line, message) ->
+                        reading.warn(new Mark(path.toString(), line, 1), "", message));
+              });
       all.putAll(read == null ? Map.of() : read);
       all.putAll(outer);
     }
@@ -168,17 +167,16 @@ final class ProjectImports {
   private @Nullable Yaml load(
       Value at, @Nullable Path folder, Map<String, String> variables, int depth) {
     checkDepth(at, depth);
-    return at.parse(
-        text -> {
-          Path path = reading.files().resolve(text, reading.variables());
-          // Creates a distinct String instance for the file name. The variables to substitute in an
-          // imported file are looked up by the identity of this string, not by its value.
-          String name = new String(path.toString().toCharArray());
-          reading.setVariables(name, variables);
-          Yaml file = YamlReader.read(name, reading.files().text(path), reading::fault);
-          reading.countGenerated(at, file.weight());
-          return rebased(file, folder != null ? folder : Objects.requireNonNull(path.getParent()));
-        });
+    return at.parse(text -> {
+      Path path = reading.files().resolve(text, reading.variables());
+      // Creates a distinct String instance for the file name. The variables to substitute in an
+      // imported file are looked up by the identity of this string, not by its value.
+      String name = new String(path.toString().toCharArray());
+      reading.setVariables(name, variables);
+      Yaml file = YamlReader.read(name, reading.files().text(path), reading::fault);
+      reading.countGenerated(at, file.weight());
+      return rebased(file, folder != null ? folder : Objects.requireNonNull(path.getParent()));
+    });
   }
 
   private Yaml rebased(Yaml file, Path folder) {

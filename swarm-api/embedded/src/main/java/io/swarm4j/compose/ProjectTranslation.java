@@ -199,16 +199,15 @@ final class ProjectTranslation {
     Matcher word = RESTART.matcher("");
     String condition =
         new Value(reading, key, "services." + name + ".restart")
-            .parse(
-                text -> {
-                  if (!word.reset(text.isEmpty() ? "no" : text).matches()) {
-                    throw new IllegalArgumentException(
-                        "is not known; write one of no, always, on-failure, unless-stopped");
-                  }
-                  return text.startsWith("on-")
-                      ? "on-failure"
-                      : text.matches("no|false|") ? "none" : "any";
-                });
+            .parse(text -> {
+              if (!word.reset(text.isEmpty() ? "no" : text).matches()) {
+                throw new IllegalArgumentException(
+                    "is not known; write one of no, always, on-failure, unless-stopped");
+              }
+              return text.startsWith("on-")
+                  ? "on-failure"
+                  : text.matches("no|false|") ? "none" : "any";
+            });
     if (condition == null) {
       return service;
     }

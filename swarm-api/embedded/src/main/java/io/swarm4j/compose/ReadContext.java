@@ -272,11 +272,10 @@ final class ReadContext {
       Map<String, String> values = variables(at.mark());
       Interpolation.names(raw)
           .filter(values::containsKey)
-          .forEach(
-              name ->
-                  hidden
-                      .computeIfAbsent(at.path(), first -> new TreeMap<>())
-                      .put(name, values.get(name)));
+          .forEach(name ->
+              hidden
+                  .computeIfAbsent(at.path(), first -> new TreeMap<>())
+                  .put(name, values.get(name)));
     }
   }
 
@@ -287,12 +286,11 @@ final class ReadContext {
    */
   private Redactor redactor(String path) {
     Map<String, String> values = new TreeMap<>();
-    hidden.forEach(
-        (key, used) -> {
-          if (isWithin(key, path) || isWithin(path, key)) {
-            values.putAll(used);
-          }
-        });
+    hidden.forEach((key, used) -> {
+      if (isWithin(key, path) || isWithin(path, key)) {
+        values.putAll(used);
+      }
+    });
     Redactor redactor = new Redactor();
     values.forEach((name, value) -> redactor.hide("variable " + name, value));
     return redactor;
@@ -426,9 +424,8 @@ final class ReadContext {
   /** Returns all warnings, redacted and sorted by position. */
   List<Warning> warnings() {
     List<Warning> ordered = new ArrayList<>(warnings);
-    ordered.replaceAll(
-        each ->
-            new Warning(each.mark(), each.path(), redactor(each.path()).redact(each.message())));
+    ordered.replaceAll(each ->
+        new Warning(each.mark(), each.path(), redactor(each.path()).redact(each.message())));
     ordered.sort(Comparator.comparing(Warning::mark, order));
     return ordered;
   }

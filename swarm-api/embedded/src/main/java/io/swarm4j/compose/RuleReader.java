@@ -84,13 +84,12 @@ final class RuleReader {
             .build(
                 origins,
                 () ->
-                    placement.with(
-                        changed ->
-                            changed
-                                .affinities(Placed.specs(affinities))
-                                .topology(Placed.specs(topology))
-                                .wishes(Placed.specs(softConstraints))
-                                .priority(priority)));
+                    placement.with(changed ->
+                        changed
+                            .affinities(Placed.specs(affinities))
+                            .topology(Placed.specs(topology))
+                            .wishes(Placed.specs(softConstraints))
+                            .priority(priority)));
     Placement known = ruled == null ? placement : ruled;
     Placement labelled =
         deploy.has("labels")

@@ -240,33 +240,30 @@ final class ServiceReader {
     boolean longForm = section != null && section.isMapping();
     Map<String, Value> wanted = section == null ? Map.of() : section.named("service");
     List<Placed<Dependency>> dependencies = new ArrayList<>();
-    wanted.forEach(
-        (name, at) -> {
-          if (!names.contains(name)) {
-            String meant =
-                NameSuggestions.of(name, names)
-                    .map(near -> "; did you mean '" + near + "'?")
-                    .orElse("");
-            at.drop(
-                Code.UNKNOWN_REFERENCE,
-                name,
-                "service '" + Value.shorten(name) + "' is not defined in this file" + meant);
-          } else if (name.equals(shortName)) {
-            at.drop(
-                Code.CONTRADICTION,
-                name,
-                "a service cannot wait for itself; remove this dependency");
-          } else {
-            startOrder.add(shortName, name, service.at("depends_on"));
-            String target = prefixed(at, name);
-            dependencies.add(
-                new Placed<>(
-                    longForm
-                        ? dependency(target, at)
-                        : new Dependency(target, DependencyCondition.STARTED, false),
-                    at));
-          }
-        });
+    wanted.forEach((name, at) -> {
+      if (!names.contains(name)) {
+        String meant =
+            NameSuggestions.of(name, names)
+                .map(near -> "; did you mean '" + near + "'?")
+                .orElse("");
+        at.drop(
+            Code.UNKNOWN_REFERENCE,
+            name,
+            "service '" + Value.shorten(name) + "' is not defined in this file" + meant);
+      } else if (name.equals(shortName)) {
+        at.drop(
+            Code.CONTRADICTION, name, "a service cannot wait for itself; remove this dependency");
+      } else {
+        startOrder.add(shortName, name, service.at("depends_on"));
+        String target = prefixed(at, name);
+        dependencies.add(
+            new Placed<>(
+                longForm
+                    ? dependency(target, at)
+                    : new Dependency(target, DependencyCondition.STARTED, false),
+                at));
+      }
+    });
     return dependencies;
   }
 

@@ -146,11 +146,9 @@ final class ServiceSelection {
     List<String> names = new ArrayList<>(Tree.entries(node).keySet());
     if (node instanceof Yaml.Sequence list) {
       list.items()
-          .forEach(
-              item ->
-                  names.add(
-                      reading.interpolateQuietly(item)
-                          + reading.interpolateQuietly(item, "source")));
+          .forEach(item ->
+              names.add(
+                  reading.interpolateQuietly(item) + reading.interpolateQuietly(item, "source")));
     }
     return names;
   }

@@ -45,13 +45,12 @@ final class StackReader {
     }
     ServiceReader reader = new ServiceReader(definitions, sections.keySet());
     Map<String, ServiceSpec> services = new LinkedHashMap<>();
-    sections.forEach(
-        (name, section) -> {
-          ServiceSpec service = reader.read(section, name);
-          if (service != null) {
-            services.put(name, service);
-          }
-        });
+    sections.forEach((name, section) -> {
+      ServiceSpec service = reader.read(section, name);
+      if (service != null) {
+        services.put(name, service);
+      }
+    });
     reader.startOrder().checkAndAdjust(services);
     unused(definitions, reading);
     Stack stack =
@@ -94,16 +93,15 @@ final class StackReader {
   private static void unused(Definitions definitions, ReadContext reading) {
     definitions
         .networks()
-        .forEach(
-            (key, network) -> {
-              boolean spoken = !key.equals(Definitions.DEFAULT_NETWORK);
-              if (spoken && !definitions.used().contains(network)) {
-                reading.warn(
-                    network.mark(),
-                    "networks." + key,
-                    "no service uses this network, so it is not created");
-              }
-            });
+        .forEach((key, network) -> {
+          boolean spoken = !key.equals(Definitions.DEFAULT_NETWORK);
+          if (spoken && !definitions.used().contains(network)) {
+            reading.warn(
+                network.mark(),
+                "networks." + key,
+                "no service uses this network, so it is not created");
+          }
+        });
   }
 
   private static List<NetworkSpec> networks(Definitions definitions) {
@@ -128,14 +126,13 @@ final class StackReader {
       Map<String, Definition<T>> defined,
       Definitions definitions) {
     Set<String> names = new HashSet<>();
-    defined.forEach(
-        (key, definition) -> {
-          if (definition.external()
-              && definitions.used().contains(definition)
-              && names.add(definition.name())) {
-            String path = kind.name().toLowerCase(Locale.ROOT) + "s." + key;
-            externals.add(new ExternalReference(kind, definition.name(), definition.mark(), path));
-          }
-        });
+    defined.forEach((key, definition) -> {
+      if (definition.external()
+          && definitions.used().contains(definition)
+          && names.add(definition.name())) {
+        String path = kind.name().toLowerCase(Locale.ROOT) + "s." + key;
+        externals.add(new ExternalReference(kind, definition.name(), definition.mark(), path));
+      }
+    });
   }
 }

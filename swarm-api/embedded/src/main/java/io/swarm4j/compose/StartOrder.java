@@ -57,11 +57,10 @@ final class StartOrder {
       circular.forEach(
           name -> services.computeIfPresent(name, (key, spec) -> without(spec, names)));
     }
-    dependencies.forEach(
-        (service, wanted) ->
-            wanted.stream()
-                .filter(name -> wantsNoTasks(services.get(name)))
-                .forEach(name -> warnOfZeroReplicas(service, name)));
+    dependencies.forEach((service, wanted) ->
+        wanted.stream()
+            .filter(name -> wantsNoTasks(services.get(name)))
+            .forEach(name -> warnOfZeroReplicas(service, name)));
   }
 
   /**
@@ -78,11 +77,10 @@ final class StartOrder {
             .collect(Collectors.toSet());
     RestartPolicy untilDone =
         RestartPolicy.builder().condition(RestartPolicy.RestartCondition.ON_FAILURE).build();
-    services.replaceAll(
-        (name, spec) ->
-            awaited.contains(spec.name()) && !spec.mode().isJob() && spec.task().restart() == null
-                ? spec.withTask(spec.task().withRestart(untilDone))
-                : spec);
+    services.replaceAll((name, spec) ->
+        awaited.contains(spec.name()) && !spec.mode().isJob() && spec.task().restart() == null
+            ? spec.withTask(spec.task().withRestart(untilDone))
+            : spec);
   }
 
   private static boolean wantsNoTasks(@Nullable ServiceSpec spec) {
@@ -130,13 +128,11 @@ final class StartOrder {
   private Set<String> circular() {
     Map<String, List<String>> wanted = trimmed(dependencies);
     Map<String, List<String>> reversed = new LinkedHashMap<>();
-    wanted.forEach(
-        (service, others) ->
-            others.stream()
-                .filter(wanted::containsKey)
-                .forEach(
-                    other ->
-                        reversed.computeIfAbsent(other, key -> new ArrayList<>()).add(service)));
+    wanted.forEach((service, others) ->
+        others.stream()
+            .filter(wanted::containsKey)
+            .forEach(
+                other -> reversed.computeIfAbsent(other, key -> new ArrayList<>()).add(service)));
     Set<String> circular = new LinkedHashSet<>(wanted.keySet());
     circular.retainAll(trimmed(reversed).keySet());
     return circular;
@@ -150,16 +146,15 @@ final class StartOrder {
     Map<String, Integer> open = new HashMap<>();
     Map<String, List<String>> sources = new HashMap<>();
     Deque<String> ends = new ArrayDeque<>();
-    graph.forEach(
-        (node, targets) -> {
-          open.put(node, targets.size());
-          for (String target : targets) {
-            sources.computeIfAbsent(target, key -> new ArrayList<>()).add(node);
-            if (!graph.containsKey(target)) {
-              ends.add(target);
-            }
-          }
-        });
+    graph.forEach((node, targets) -> {
+      open.put(node, targets.size());
+      for (String target : targets) {
+        sources.computeIfAbsent(target, key -> new ArrayList<>()).add(node);
+        if (!graph.containsKey(target)) {
+          ends.add(target);
+        }
+      }
+    });
     Set<String> trimmed = new HashSet<>();
     while (!ends.isEmpty()) {
       String end = ends.remove();

@@ -123,13 +123,12 @@ final class Tree {
       return node;
     }
     Map<String, Yaml.Entry> entries = new LinkedHashMap<>();
-    section.forEach(
-        (name, entry) -> {
-          Yaml changed = change.apply(name, entry.value());
-          if (changed != null) {
-            entries.put(name, new Yaml.Entry(entry.mark(), changed));
-          }
-        });
+    section.forEach((name, entry) -> {
+      Yaml changed = change.apply(name, entry.value());
+      if (changed != null) {
+        entries.put(name, new Yaml.Entry(entry.mark(), changed));
+      }
+    });
     return with(node, new Yaml.Mapping(section.mark(), entries, section.weight()), key);
   }
 

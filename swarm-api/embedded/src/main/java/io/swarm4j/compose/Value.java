@@ -79,15 +79,14 @@ record Value(ReadContext reading, Yaml node, Mark mark, String path) {
   }
 
   @Nullable Long integer() {
-    return parse(
-        text -> {
-          Matcher number = WHOLE_NUMBER.matcher(text);
-          if (!number.matches()) {
-            throw new IllegalArgumentException("is not a whole number; write one such as 3");
-          }
-          warnIfAmbiguous(text);
-          return Long.parseLong(number.group(1));
-        });
+    return parse(text -> {
+      Matcher number = WHOLE_NUMBER.matcher(text);
+      if (!number.matches()) {
+        throw new IllegalArgumentException("is not a whole number; write one such as 3");
+      }
+      warnIfAmbiguous(text);
+      return Long.parseLong(number.group(1));
+    });
   }
 
   /**
@@ -109,17 +108,15 @@ record Value(ReadContext reading, Yaml node, Mark mark, String path) {
    * error.
    */
   @Nullable Integer within(int least, int most) {
-    return parse(
-        text -> {
-          Matcher whole = WHOLE_NUMBER.matcher(text);
-          long number = whole.matches() ? Long.parseLong(whole.group(1)) : Long.MIN_VALUE;
-          if (number < least || number > most) {
-            throw new IllegalArgumentException(
-                "is not a whole number from " + least + " to " + most);
-          }
-          warnIfAmbiguous(text);
-          return (int) number;
-        });
+    return parse(text -> {
+      Matcher whole = WHOLE_NUMBER.matcher(text);
+      long number = whole.matches() ? Long.parseLong(whole.group(1)) : Long.MIN_VALUE;
+      if (number < least || number > most) {
+        throw new IllegalArgumentException("is not a whole number from " + least + " to " + most);
+      }
+      warnIfAmbiguous(text);
+      return (int) number;
+    });
   }
 
   /**
@@ -145,26 +142,23 @@ record Value(ReadContext reading, Yaml node, Mark mark, String path) {
 
   private void warnIfAmbiguous(String text) {
     AmbiguousNumbers.otherReading(text)
-        .ifPresent(
-            other ->
-                reading.warn(
-                    mark,
-                    path,
-                    "'"
-                        + text
-                        + "' is ambiguous: its dot is read as a decimal point; for thousands write "
-                        + other));
+        .ifPresent(other ->
+            reading.warn(
+                mark,
+                path,
+                "'"
+                    + text
+                    + "' is ambiguous: its dot is read as a decimal point; for thousands write "
+                    + other));
   }
 
   @Nullable Boolean bool() {
-    return parse(
-        text ->
-            switch (text) {
-              case "true", "True", "TRUE" -> true;
-              case "false", "False", "FALSE" -> false;
-              default ->
-                  throw new IllegalArgumentException("is not a boolean; write true or false");
-            });
+    return parse(text ->
+        switch (text) {
+          case "true", "True", "TRUE" -> true;
+          case "false", "False", "FALSE" -> false;
+          default -> throw new IllegalArgumentException("is not a boolean; write true or false");
+        });
   }
 
   @Nullable Duration duration() {
@@ -184,19 +178,18 @@ record Value(ReadContext reading, Yaml node, Mark mark, String path) {
    * the text is not one of the keys, records an error and returns null.
    */
   <T> @Nullable T oneOf(Map<String, T> words) {
-    return parse(
-        text -> {
-          T found = words.getOrDefault(text, words.get(text.toLowerCase(Locale.ROOT)));
-          if (found == null) {
-            Set<String> known = new TreeSet<>(words.keySet());
-            throw new IllegalArgumentException(
-                "is not known; "
-                    + NameSuggestions.of(text, known)
-                        .map(word -> "did you mean '" + word + "'?")
-                        .orElse("write one of " + String.join(", ", known)));
-          }
-          return found;
-        });
+    return parse(text -> {
+      T found = words.getOrDefault(text, words.get(text.toLowerCase(Locale.ROOT)));
+      if (found == null) {
+        Set<String> known = new TreeSet<>(words.keySet());
+        throw new IllegalArgumentException(
+            "is not known; "
+                + NameSuggestions.of(text, known)
+                    .map(word -> "did you mean '" + word + "'?")
+                    .orElse("write one of " + String.join(", ", known)));
+      }
+      return found;
+    });
   }
 
   /**
@@ -372,14 +365,13 @@ record Value(ReadContext reading, Yaml node, Mark mark, String path) {
       }
     } else {
       mapping()
-          .forEach(
-              (name, value) -> {
-                boolean none = value.isNull();
-                String text = none ? null : value.text();
-                if (none || text != null) {
-                  pairs.add(new Pair(name, text, value));
-                }
-              });
+          .forEach((name, value) -> {
+            boolean none = value.isNull();
+            String text = none ? null : value.text();
+            if (none || text != null) {
+              pairs.add(new Pair(name, text, value));
+            }
+          });
     }
     return pairs;
   }

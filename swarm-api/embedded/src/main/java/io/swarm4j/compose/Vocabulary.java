@@ -131,9 +131,8 @@ final class Vocabulary {
   Optional<String> nearest(String key) {
     List<String> candidates = new ArrayList<>(known);
     Map<String, String> places = new LinkedHashMap<>();
-    sections.forEach(
-        (section, keys) ->
-            keys.known.forEach(inner -> places.putIfAbsent(inner, section + "." + inner)));
+    sections.forEach((section, keys) ->
+        keys.known.forEach(inner -> places.putIfAbsent(inner, section + "." + inner)));
     known.forEach(places::remove);
     candidates.addAll(places.keySet());
     return NameSuggestions.of(key, candidates).map(found -> places.getOrDefault(found, found));

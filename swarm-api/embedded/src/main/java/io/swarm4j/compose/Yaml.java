@@ -62,12 +62,11 @@ sealed interface Yaml {
      * Passes each entry to {@code receiver}, except for the entries that are tagged {@code !reset}.
      */
     void forEach(BiConsumer<String, Entry> receiver) {
-      entries.forEach(
-          (key, entry) -> {
-            if (entry.below() != Below.REMOVED) {
-              receiver.accept(key, entry);
-            }
-          });
+      entries.forEach((key, entry) -> {
+        if (entry.below() != Below.REMOVED) {
+          receiver.accept(key, entry);
+        }
+      });
     }
 
     @Override

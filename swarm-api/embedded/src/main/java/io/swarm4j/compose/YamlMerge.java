@@ -173,16 +173,12 @@ final class YamlMerge {
     // In a top-level section such as "services", the keys are names that the user chose.
     boolean named = !path.isEmpty() && path.indexOf('.') < 0;
     over.entries()
-        .forEach(
-            (key, above) ->
-                entries.merge(
-                    key,
-                    above,
-                    (below, same) ->
-                        entry(
-                            path.isEmpty() ? key : path + "." + (named ? "*" : key),
-                            below,
-                            above)));
+        .forEach((key, above) ->
+            entries.merge(
+                key,
+                above,
+                (below, same) ->
+                    entry(path.isEmpty() ? key : path + "." + (named ? "*" : key), below, above)));
     if (path.equals("services.*")) {
       stackVariables(entries, base, over);
     }
@@ -240,13 +236,12 @@ final class YamlMerge {
       return List.of(node);
     }
     List<Yaml> items = new ArrayList<>();
-    mapping.forEach(
-        (key, entry) -> {
-          String name = key.replace("$", "$$");
-          boolean valued = entry.value() instanceof Yaml.Scalar scalar && !scalar.isNull();
-          String text = valued ? name + "=" + ((Yaml.Scalar) entry.value()).text() : name;
-          items.add(new Yaml.Scalar(entry.mark(), text, false));
-        });
+    mapping.forEach((key, entry) -> {
+      String name = key.replace("$", "$$");
+      boolean valued = entry.value() instanceof Yaml.Scalar scalar && !scalar.isNull();
+      String text = valued ? name + "=" + ((Yaml.Scalar) entry.value()).text() : name;
+      items.add(new Yaml.Scalar(entry.mark(), text, false));
+    });
     return items;
   }
 

@@ -181,11 +181,10 @@ final class YamlReader {
     } else {
       node = mapping(mark, depth);
     }
-    anchor.ifPresent(
-        name -> {
-          open.remove(name);
-          anchors.put(name, node);
-        });
+    anchor.ifPresent(name -> {
+      open.remove(name);
+      anchors.put(name, node);
+    });
     return node;
   }
 

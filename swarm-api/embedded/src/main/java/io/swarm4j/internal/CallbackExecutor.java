@@ -102,12 +102,11 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
       return origin;
     }
     Result<T> result = new Result<>(origin.toCompletableFuture());
-    origin.whenComplete(
-        (value, failure) -> {
-          if (result.onlyAwaited || !accept(threads, () -> result.end(value, failure))) {
-            result.end(value, failure);
-          }
-        });
+    origin.whenComplete((value, failure) -> {
+      if (result.onlyAwaited || !accept(threads, () -> result.end(value, failure))) {
+        result.end(value, failure);
+      }
+    });
     return result;
   }
 

@@ -63,10 +63,9 @@ public interface ContainerRuntimes extends RuntimeFactory, AutoCloseable {
   static Provider provider() {
     return ServiceLoader.load(Provider.class, ContainerRuntimes.class.getClassLoader())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new UnavailableException(
-                    "containers need the dependency io.swarm4j:swarm-docker; add it to the project"));
+        .orElseThrow(() ->
+            new UnavailableException(
+                "containers need the dependency io.swarm4j:swarm-docker; add it to the project"));
   }
 
   /** Returns why containers cannot be run here, or an empty result if they can. */

@@ -21,12 +21,11 @@ public record EngineLabels(Map<String, String> values) {
 
   private static EngineLabels withPrefix(Map<String, String> all, String prefix) {
     Map<String, String> found = new TreeMap<>();
-    all.forEach(
-        (name, value) -> {
-          if (name.startsWith(prefix)) {
-            found.put(name.substring(prefix.length()), value);
-          }
-        });
+    all.forEach((name, value) -> {
+      if (name.startsWith(prefix)) {
+        found.put(name.substring(prefix.length()), value);
+      }
+    });
     return new EngineLabels(found);
   }
 

@@ -422,10 +422,9 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
 
   private static boolean namesItsAddress(Service service, PortProblem problem) {
     return service.spec().endpoint().ports().stream()
-        .anyMatch(
-            port ->
-                !port.bind().isEmpty()
-                    && (port.published() == 0 || port.published() == problem.address().getPort()));
+        .anyMatch(port ->
+            !port.bind().isEmpty()
+                && (port.published() == 0 || port.published() == problem.address().getPort()));
   }
 
   /**

@@ -29,11 +29,10 @@ public final class OpenDeployments {
             newest.put(stack, done), CompletableFuture.completedFuture(true));
     return earlier
         .thenCompose(turn -> deployment.get())
-        .whenComplete(
-            (result, failure) -> {
-              newest.remove(stack, done);
-              done.complete(null);
-            });
+        .whenComplete((result, failure) -> {
+          newest.remove(stack, done);
+          done.complete(null);
+        });
   }
 
   /** Keeps services from converging until a deployment has found out whether they have ended. */

@@ -120,22 +120,19 @@ public final class ProgramImages {
     Map<String, String> images = new LinkedHashMap<>();
     stack
         .services()
-        .forEach(
-            service ->
-                images.put(
-                    service.name(), ImageNames.normalized(service.task().container().image())));
+        .forEach(service ->
+            images.put(service.name(), ImageNames.normalized(service.task().container().image())));
     String own = ImageNames.normalized(name);
     if (images.containsValue(own)) {
       return List.of(own);
     }
     List<String> found = new ArrayList<>();
-    images.forEach(
-        (service, image) -> {
-          if (service.equals(stack.name() + "_" + ComposeProject.serviceName(name))
-              || own.equals(ImageNames.repository(image) + ":latest")) {
-            found.add(image);
-          }
-        });
+    images.forEach((service, image) -> {
+      if (service.equals(stack.name() + "_" + ComposeProject.serviceName(name))
+          || own.equals(ImageNames.repository(image) + ":latest")) {
+        found.add(image);
+      }
+    });
     if (found.isEmpty() || name.equals(name.toLowerCase(Locale.ROOT))) {
       // Also treats the given name as an image name, so that it matches services that are created
       // later.
@@ -233,12 +230,11 @@ public final class ProgramImages {
   private static Provider provider(Set<String> images) {
     return ServiceLoader.load(Provider.class, ProgramImages.class.getClassLoader())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new UnavailableException(
-                    "the images "
-                        + images
-                        + " are programs: add the dependency io.swarm4j:swarm-programs"));
+        .orElseThrow(() ->
+            new UnavailableException(
+                "the images "
+                    + images
+                    + " are programs: add the dependency io.swarm4j:swarm-programs"));
   }
 
   private static void requireUnique(String image, boolean unique) {

@@ -76,11 +76,10 @@ public final class ServiceLogins {
     }
     return resolver
         .resolve(image, logins.get(0))
-        .exceptionallyCompose(
-            failure ->
-                Failures.cause(failure) instanceof PermissionDeniedException
-                        || Failures.cause(failure) instanceof NotFoundException
-                    ? resolve(resolver, image, logins.subList(1, logins.size()))
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Failures.cause(failure) instanceof PermissionDeniedException
+                    || Failures.cause(failure) instanceof NotFoundException
+                ? resolve(resolver, image, logins.subList(1, logins.size()))
+                : CompletableFuture.failedFuture(failure));
   }
 }

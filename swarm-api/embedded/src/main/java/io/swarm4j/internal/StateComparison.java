@@ -145,22 +145,19 @@ public final class StateComparison implements AutoCloseable {
         CompletableFuture.completedFuture(peer)
             .thenCompose(peers)
             .thenAcceptBoth(own, (theirs, ours) -> new Bridge(theirs, ours, same).begin())
-            .whenComplete(
-                (begun, failure) -> {
-                  if (failure != null) {
-                    same.completeExceptionally(failure);
-                  }
-                });
-    return same.whenComplete(
-        (equal, failure) -> {
-          open.remove(same);
-          if (failure == null) {
-            note(peer, equal);
-          } else {
-            LOG.debug(
-                "the state was not compared with that of manager {}", peer.hostname(), failure);
-          }
-        });
+            .whenComplete((begun, failure) -> {
+              if (failure != null) {
+                same.completeExceptionally(failure);
+              }
+            });
+    return same.whenComplete((equal, failure) -> {
+      open.remove(same);
+      if (failure == null) {
+        note(peer, equal);
+      } else {
+        LOG.debug("the state was not compared with that of manager {}", peer.hostname(), failure);
+      }
+    });
   }
 
   private void note(Node peer, boolean same) {
@@ -186,11 +183,10 @@ public final class StateComparison implements AutoCloseable {
     View state = store.view();
     findings
         .keySet()
-        .removeIf(
-            id -> {
-              Node node = state.node(id);
-              return node == null || node.manager() == null;
-            });
+        .removeIf(id -> {
+          Node node = state.node(id);
+          return node == null || node.manager() == null;
+        });
     return List.copyOf(findings.values());
   }
 

@@ -162,11 +162,10 @@ class ContainerKeysTest {
   @Test
   void logDriverHasAName() {
     assertThat(Yml.web("logging: {driver: syslog, options: {tag: 1}}").task().logDriver())
-        .satisfies(
-            driver -> {
-              assertThat(driver.name()).isEqualTo("syslog");
-              assertThat(driver.options()).isEqualTo(Map.of("tag", "1"));
-            });
+        .satisfies(driver -> {
+          assertThat(driver.name()).isEqualTo("syslog");
+          assertThat(driver.options()).isEqualTo(Map.of("tag", "1"));
+        });
     assertThat(Yml.web("").task().logDriver()).isNull();
   }
 }

@@ -129,9 +129,9 @@ class ContainerTranslationTest {
   void theLabelsNameTheSecretsOfABuildWithoutTheirContent() throws IOException {
     String file =
         """
-     services: {app: {build: {secrets: [token, {source: named, target: npm}, unset, unknown]}}}
-     secrets: {token: {environment: SET}, named: {environment: SET, name: n}, unset: {environment: UNSET}}
-     """;
+        services: {app: {build: {secrets: [token, {source: named, target: npm}, unset, unknown]}}}
+        secrets: {token: {environment: SET}, named: {environment: SET, name: n}, unset: {environment: UNSET}}
+        """;
     Stack stack = read(write("compose.yml", file));
 
     assertThat(settings(stack, 0))

@@ -181,9 +181,8 @@ class DeployReaderTest {
     assertThat(Yml.webWarnings("mem_limit: 512m, memswap_limit: 1g, mem_swappiness: -1"))
         .hasSize(3)
         .anyMatch(warning -> warning.contains("dropped: '1g' needs a memory limit"))
-        .anyMatch(
-            warning ->
-                warning.contains("dropped: '-1' is invalid; write a whole number from 0 to 100"));
+        .anyMatch(warning ->
+            warning.contains("dropped: '-1' is invalid; write a whole number from 0 to 100"));
   }
 
   @Test

@@ -41,11 +41,10 @@ class EnvironmentTest {
 
     assertThat(stack.services())
         .extracting(service -> service.task().container())
-        .allSatisfy(
-            container -> {
-              assertThat(container.env()).isEqualTo(Map.of("A", "from outside"));
-              assertThat(container.hiddenEnv()).containsExactly("B");
-            });
+        .allSatisfy(container -> {
+          assertThat(container.env()).isEqualTo(Map.of("A", "from outside"));
+          assertThat(container.hiddenEnv()).containsExactly("B");
+        });
     assertThat(stack.warnings())
         .extracting(Warning::toString)
         .containsExactly(

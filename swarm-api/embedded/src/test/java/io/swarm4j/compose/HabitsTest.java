@@ -45,10 +45,9 @@ class HabitsTest {
     assertThat(service(stack, "written")).isEqualTo(service(stack, "meant"));
     assertThat(stack.warnings()).hasSameSizeAs(expected);
     assertThat(expected)
-        .allSatisfy(
-            text ->
-                assertThat(stack.warnings())
-                    .anySatisfy(warning -> assertThat(warning.toString()).contains(text)));
+        .allSatisfy(text ->
+            assertThat(stack.warnings())
+                .anySatisfy(warning -> assertThat(warning.toString()).contains(text)));
   }
 
   /** Returns the service's spec as text, with its name replaced so that specs can be compared. */

@@ -129,11 +129,10 @@ class InterpolationTest {
                     Map.of("RO", "true", "N", "7"))
                 .services()
                 .get(0))
-        .satisfies(
-            web -> {
-              assertThat(web.task().container().readOnly()).isTrue();
-              assertThat(web.mode().toString()).contains("7");
-            });
+        .satisfies(web -> {
+          assertThat(web.task().container().readOnly()).isTrue();
+          assertThat(web.mode().toString()).contains("7");
+        });
   }
 
   @Test

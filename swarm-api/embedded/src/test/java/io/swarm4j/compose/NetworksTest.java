@@ -115,11 +115,10 @@ class NetworksTest {
 
     assertThat(stack.networks())
         .singleElement()
-        .satisfies(
-            network -> {
-              assertThat(network.name()).isEqualTo("s_default");
-              assertThat(network.attachable()).isTrue();
-            });
+        .satisfies(network -> {
+          assertThat(network.name()).isEqualTo("s_default");
+          assertThat(network.attachable()).isTrue();
+        });
   }
 
   @Test

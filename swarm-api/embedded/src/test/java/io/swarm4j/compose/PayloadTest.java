@@ -137,19 +137,18 @@ class PayloadTest {
   void contentThatIsMissingIsRefused() throws IOException {
     Files.writeString(folder.resolve("empty"), "");
 
-    assertThatThrownBy(
-            () ->
-                read(
-                    "services: {web: {image: i}}\n"
-                        + "secrets:\n"
-                        + "  a: {file: none.txt}\n"
-                        + "  b: {}\n"
-                        + "  c: {file: x, environment: Y}\n"
-                        + "  d: {environment: NOT_SET}\n"
-                        + "  e: {file: empty}\n"
-                        + "  f: {content: secret}\n"
-                        + "  g: {external: true, file: x}\n"
-                        + "  h:\n"))
+    assertThatThrownBy(() ->
+            read(
+                "services: {web: {image: i}}\n"
+                    + "secrets:\n"
+                    + "  a: {file: none.txt}\n"
+                    + "  b: {}\n"
+                    + "  c: {file: x, environment: Y}\n"
+                    + "  d: {environment: NOT_SET}\n"
+                    + "  e: {file: empty}\n"
+                    + "  f: {content: secret}\n"
+                    + "  g: {external: true, file: x}\n"
+                    + "  h:\n"))
         .hasMessage(
             String.join(
                 "\n",

@@ -138,11 +138,10 @@ class PlacementCasesTest {
   private static String outcome(List<Decision> decisions, View view) {
     String places =
         decisions.stream()
-            .map(
-                each ->
-                    each instanceof Decision.Placed placed
-                        ? Objects.requireNonNull(view.node(placed.node())).hostname()
-                        : "-")
+            .map(each ->
+                each instanceof Decision.Placed placed
+                    ? Objects.requireNonNull(view.node(placed.node())).hostname()
+                    : "-")
             .sorted()
             .collect(Collectors.joining(" "));
     Decision last = decisions.get(decisions.size() - 1);
@@ -190,14 +189,13 @@ class PlacementCasesTest {
 
   private static List<ServiceSpec> built(Map<String, Wanted> services) {
     List<ServiceSpec> specs = new ArrayList<>();
-    services.forEach(
-        (name, wanted) -> {
-          ServiceSpec spec = ServiceSpec.of("s_" + name, "i").withReplicas(wanted.replicas());
-          for (String[] rule : wanted.rules()) {
-            spec = with(spec, rule[0], rule[1], services);
-          }
-          specs.add(spec);
-        });
+    services.forEach((name, wanted) -> {
+      ServiceSpec spec = ServiceSpec.of("s_" + name, "i").withReplicas(wanted.replicas());
+      for (String[] rule : wanted.rules()) {
+        spec = with(spec, rule[0], rule[1], services);
+      }
+      specs.add(spec);
+    });
     return specs;
   }
 
@@ -249,29 +247,28 @@ class PlacementCasesTest {
 
   private static List<ServiceSpec> composed(Map<String, Wanted> services) {
     StringBuilder file = new StringBuilder("services:\n");
-    services.forEach(
-        (name, wanted) -> {
-          file.append("  " + name + ":\n    image: i\n    deploy:\n");
-          file.append("      replicas: " + wanted.replicas() + "\n");
-          file.append("      placement:\n");
-          section(file, wanted, "constraint", "constraints", "'%s'");
-          section(file, wanted, "spread", "preferences", "{spread: %s}");
-          for (String[] rule : wanted.rules()) {
-            if (rule[0].equals("per-node")) {
-              file.append("        max_replicas_per_node: " + rule[1] + "\n");
-            }
-          }
-          file.append("        x-comment: none\n      x-swarm4j:\n");
-          for (String kind : List.of("near", "apart", "topology", "prefer")) {
-            section(file, wanted, kind, kind, "%s");
-          }
-          for (String[] rule : wanted.rules()) {
-            if (rule[0].equals("memory") || rule[0].equals("cpus")) {
-              file.append("      resources: {reservations: {" + rule[0] + ": ");
-              file.append((rule[0].equals("cpus") ? "'" + rule[1] + "'" : rule[1] + "G") + "}}\n");
-            }
-          }
-        });
+    services.forEach((name, wanted) -> {
+      file.append("  " + name + ":\n    image: i\n    deploy:\n");
+      file.append("      replicas: " + wanted.replicas() + "\n");
+      file.append("      placement:\n");
+      section(file, wanted, "constraint", "constraints", "'%s'");
+      section(file, wanted, "spread", "preferences", "{spread: %s}");
+      for (String[] rule : wanted.rules()) {
+        if (rule[0].equals("per-node")) {
+          file.append("        max_replicas_per_node: " + rule[1] + "\n");
+        }
+      }
+      file.append("        x-comment: none\n      x-swarm4j:\n");
+      for (String kind : List.of("near", "apart", "topology", "prefer")) {
+        section(file, wanted, kind, kind, "%s");
+      }
+      for (String[] rule : wanted.rules()) {
+        if (rule[0].equals("memory") || rule[0].equals("cpus")) {
+          file.append("      resources: {reservations: {" + rule[0] + ": ");
+          file.append((rule[0].equals("cpus") ? "'" + rule[1] + "'" : rule[1] + "G") + "}}\n");
+        }
+      }
+    });
     return Yml.read(file.toString()).services();
   }
 

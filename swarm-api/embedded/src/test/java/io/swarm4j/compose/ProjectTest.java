@@ -128,15 +128,14 @@ class ProjectTest {
 
   @Test
   void allErrorsAreNamedWithTheirPlaces() {
-    assertThatThrownBy(
-            () ->
-                read(
-                    """
-                    services:
-                      web: {image: i, depends_on: [ui, gone], restart: often}
-                      ui: {image: i, profiles: [tools]}
-                      api: {image: i, extends: base, env_file: [{path: absent.env}]}
-                    """))
+    assertThatThrownBy(() ->
+            read(
+                """
+                services:
+                  web: {image: i, depends_on: [ui, gone], restart: often}
+                  ui: {image: i, profiles: [tools]}
+                  api: {image: i, extends: base, env_file: [{path: absent.env}]}
+                """))
         .hasMessageContaining(
             "services.web.depends_on.ui: service 'ui' is not enabled; enable one of its profiles [tools]")
         .hasMessageContaining("service 'gone' is not defined")
@@ -184,11 +183,11 @@ class ProjectTest {
 
     ServiceSpec web =
         read("""
-            services:
-              web:
-                image: i
-                env_file: [a.env, {path: b.env}, {path: c.env, format: raw}, {path: d.env, required: false}]
-            """)
+        services:
+          web:
+            image: i
+            env_file: [a.env, {path: b.env}, {path: c.env, format: raw}, {path: d.env, required: false}]
+        """)
             .get("web");
 
     assertThat(web.task().container().env())

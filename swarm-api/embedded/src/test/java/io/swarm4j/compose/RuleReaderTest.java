@@ -21,12 +21,11 @@ class RuleReaderTest {
   @Test
   void aLabelIsARuleAsWithTheDockerCli() {
     assertThat(web("deploy: {labels: {swarm4j.placement.topology: node.labels.zone skew=1, a: b}}"))
-        .satisfies(
-            spec -> {
-              assertThat(spec.task().placement().topology())
-                  .containsExactly(TopologyLimit.skew("node.labels.zone", 1));
-              assertThat(spec.labels()).containsKey("a").hasSize(3);
-            });
+        .satisfies(spec -> {
+          assertThat(spec.task().placement().topology())
+              .containsExactly(TopologyLimit.skew("node.labels.zone", 1));
+          assertThat(spec.labels()).containsKey("a").hasSize(3);
+        });
   }
 
   @Test

@@ -91,11 +91,10 @@ class SampleAppsTest {
 
     assertThat(stack.services().get(0).task().container().secrets())
         .singleElement()
-        .satisfies(
-            secret -> {
-              assertThat(secret.secret()).isEqualTo("mysql_root_pass_v1");
-              assertThat(secret.file()).isEqualTo(FileTarget.of("root_pass"));
-            });
+        .satisfies(secret -> {
+          assertThat(secret.secret()).isEqualTo("mysql_root_pass_v1");
+          assertThat(secret.file()).isEqualTo(FileTarget.of("root_pass"));
+        });
     assertThat(stack.secrets()).isEmpty();
     assertThat(stack.externalNames(ExternalReference.Kind.SECRET))
         .containsExactly("mysql_root_pass_v1");
@@ -121,12 +120,11 @@ class SampleAppsTest {
 
   @Test
   void allFaultsOfAFileAreReportedWithPlaceAndRemedy() {
-    assertThatThrownBy(
-            () ->
-                ComposeFile.read(
-                    "company.yml",
-                    resource("company.yml"),
-                    ComposeOptions.builder("co").strict(true).build()))
+    assertThatThrownBy(() ->
+            ComposeFile.read(
+                "company.yml",
+                resource("company.yml"),
+                ComposeOptions.builder("co").strict(true).build()))
         .isInstanceOf(ComposeException.class)
         .hasMessage(
             String.join(

@@ -171,11 +171,10 @@ class SeveralFilesTest {
 
   @Test
   void everyFaultNamesItsFile() {
-    assertThatThrownBy(
-            () ->
-                read(
-                    "services: {web: {image: 'a b', user: x}}",
-                    "services: {web: {tty: maybe}, none: {tty: true}}"))
+    assertThatThrownBy(() ->
+            read(
+                "services: {web: {image: 'a b', user: x}}",
+                "services: {web: {tty: maybe}, none: {tty: true}}"))
         .hasMessageMatching(
             "(?s).*/a.yml:1:25: services.web.image: .*/b.yml:1:23: services.web.tty: .*"
                 + "/b.yml:1:31: services.none: 'image' is missing.*");

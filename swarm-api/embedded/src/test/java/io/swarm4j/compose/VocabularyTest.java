@@ -81,10 +81,9 @@ class VocabularyTest {
   void everyRefusedKeyOfAServiceIsReportedWithItsRemedy() {
     ServiceReader.KEYS
         .refused()
-        .forEach(
-            (key, remedy) ->
-                assertThat(Yml.webFaults(key + ": x"))
-                    .containsExactly("c.yml:1:28: services.web." + key + ": " + remedy));
+        .forEach((key, remedy) ->
+            assertThat(Yml.webFaults(key + ": x"))
+                .containsExactly("c.yml:1:28: services.web." + key + ": " + remedy));
   }
 
   @Test
@@ -97,9 +96,8 @@ class VocabularyTest {
             "restart_polcy", "deploy.restart_policy",
             "retires", "healthcheck.retries",
             "health_check", "healthcheck")
-        .forEach(
-            (wrong, right) ->
-                assertThat(ServiceReader.KEYS.nearest(wrong)).as(wrong).contains(right));
+        .forEach((wrong, right) ->
+            assertThat(ServiceReader.KEYS.nearest(wrong)).as(wrong).contains(right));
     assertThat(ServiceReader.KEYS.nearest("zzzzzz")).isEmpty();
   }
 }

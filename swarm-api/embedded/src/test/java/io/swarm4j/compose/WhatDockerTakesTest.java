@@ -317,11 +317,10 @@ class WhatDockerTakesTest {
   @Test
   void aVariableMayHaveBlanksInItsName() {
     assertThat(container("environment: ['A B=c', 'D: 1']"))
-        .satisfies(
-            spec -> {
-              assertThat(spec.env()).containsExactly(Map.entry("A B", "c"));
-              assertThat(spec.hiddenEnv()).containsExactly("D: 1");
-            });
+        .satisfies(spec -> {
+          assertThat(spec.env()).containsExactly(Map.entry("A B", "c"));
+          assertThat(spec.hiddenEnv()).containsExactly("D: 1");
+        });
     assertThat(webWarnings("environment: ['A B=c']"))
         .containsExactly(
             "c.yml:1:42: services.web.environment[0]: 'A B' is used as the name of the variable, including the spaces; write NAME=value");

@@ -62,10 +62,9 @@ class LabelWarningsTest {
 
     assertThat(label.matcher(manual).results().map(MatchResult::group))
         .isNotEmpty()
-        .allMatch(
-            name ->
-                Stream.of("service", "node")
-                    .anyMatch(kind -> LabelWarnings.of(kind, "x", Map.of(name, "")).isEmpty()));
+        .allMatch(name ->
+            Stream.of("service", "node")
+                .anyMatch(kind -> LabelWarnings.of(kind, "x", Map.of(name, "")).isEmpty()));
   }
 
   @Test

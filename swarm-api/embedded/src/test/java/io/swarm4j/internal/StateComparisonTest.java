@@ -50,19 +50,18 @@ class StateComparisonTest {
   void fill() {
     store.open();
     time.settle();
-    commit(
-        tx -> {
-          tx.put(new Cluster(new ClusterId(1, 1), Meta.NEW, ClusterSpec.DEFAULT));
-          tx.put(
-              AgentAssembly.newNode(
-                  PEER,
-                  "m2",
-                  NodeSpec.of(Node.NodeRole.MANAGER),
-                  "127.0.0.1",
-                  tx.now(),
-                  new Node.ManagerStatus(false, true, "")));
-          tx.put(note("kept", "1"));
-        });
+    commit(tx -> {
+      tx.put(new Cluster(new ClusterId(1, 1), Meta.NEW, ClusterSpec.DEFAULT));
+      tx.put(
+          AgentAssembly.newNode(
+              PEER,
+              "m2",
+              NodeSpec.of(Node.NodeRole.MANAGER),
+              "127.0.0.1",
+              tx.now(),
+              new Node.ManagerStatus(false, true, "")));
+      tx.put(note("kept", "1"));
+    });
   }
 
   private static StoredRecord note(String name, String value) {
@@ -70,12 +69,11 @@ class StateComparisonTest {
   }
 
   private void commit(Consumer<Transaction> change) {
-    loop.execute(
-        () -> {
-          StoreTransaction tx = store.begin();
-          change.accept(tx);
-          store.commit(tx);
-        });
+    loop.execute(() -> {
+      StoreTransaction tx = store.begin();
+      change.accept(tx);
+      store.commit(tx);
+    });
     time.settle();
   }
 
@@ -184,11 +182,10 @@ class StateComparisonTest {
   void aFieldThatAnEarlierReleaseHasSkippedIsNoDifference() {
     assertThat(
             reportsWith(
-                digestWith(
-                    each ->
-                        each instanceof Node node
-                            ? node.withDescription(node.description().withFeatureLevel(7))
-                            : each)))
+                digestWith(each ->
+                    each instanceof Node node
+                        ? node.withDescription(node.description().withFeatureLevel(7))
+                        : each)))
         .isFalse();
   }
 

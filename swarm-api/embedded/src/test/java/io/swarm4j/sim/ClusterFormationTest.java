@@ -190,12 +190,11 @@ class ClusterFormationTest {
     Task fenced = cluster.view().tasksOn(old).iterator().next();
     InjectedFault.isolation(cut).begin(cluster);
     cluster.join(
-        cluster.submit(
-            tx ->
-                tx.put(
-                    tx.node(old)
-                        .withManager(
-                            new Node.ManagerStatus(false, false, cluster.machine(cut).address)))));
+        cluster.submit(tx ->
+            tx.put(
+                tx.node(old)
+                    .withManager(
+                        new Node.ManagerStatus(false, false, cluster.machine(cut).address)))));
 
     while (claim(cut).isEmpty()) {
       cluster.pass(Duration.ofMillis(100));
@@ -216,21 +215,20 @@ class ClusterFormationTest {
   private Optional<Node> claim(String machine) {
     String address = cluster.machine(machine).address;
     return cluster.join(
-        cluster.submit(
-            tx ->
-                Optional.ofNullable(
-                    MemberReplacement.claim(
-                        tx,
-                        MemberList.named("app", 3),
-                        address,
-                        machine,
-                        spec ->
-                            AgentAssembly.newNode(
-                                cluster.ids().node(),
-                                machine,
-                                spec,
-                                "",
-                                tx.now(),
-                                new Node.ManagerStatus(false, false, address))))));
+        cluster.submit(tx ->
+            Optional.ofNullable(
+                MemberReplacement.claim(
+                    tx,
+                    MemberList.named("app", 3),
+                    address,
+                    machine,
+                    spec ->
+                        AgentAssembly.newNode(
+                            cluster.ids().node(),
+                            machine,
+                            spec,
+                            "",
+                            tx.now(),
+                            new Node.ManagerStatus(false, false, address))))));
   }
 }

@@ -160,14 +160,13 @@ final class ConfirmedRows {
     boolean job = spec.mode().isJob();
     int number = job && requires(task) ? 1 : Math.max(1, ((SlotKey.Numbered) task.slot()).number());
     return volumes(spec)
-        .map(
-            mount ->
-                new Access(
-                    spec.name(),
-                    mount.source().replace("{{.Task.Slot}}", task.slot().toString()),
-                    mount.source().contains("-") ? 1 : number,
-                    !mount.readOnly(),
-                    job))
+        .map(mount ->
+            new Access(
+                spec.name(),
+                mount.source().replace("{{.Task.Slot}}", task.slot().toString()),
+                mount.source().contains("-") ? 1 : number,
+                !mount.readOnly(),
+                job))
         .toList();
   }
 
@@ -289,12 +288,11 @@ final class ConfirmedRows {
             row -> expected.contains(row) ? new Row(row.id, row.volume, row.slot, machine) : row);
         // Each simulated writer stops within its grace period, so only a kill makes it fail.
         task.exit()
-            .thenAccept(
-                exit -> {
-                  if (exit.code() > 128) {
-                    found(Flaw.KILLED_WRITER, what);
-                  }
-                });
+            .thenAccept(exit -> {
+              if (exit.code() > 128) {
+                found(Flaw.KILLED_WRITER, what);
+              }
+            });
       }
       if (access.writable
           && running(machine).stream().anyMatch(other -> conflict(task, other, access))) {
@@ -328,12 +326,11 @@ final class ConfirmedRows {
         .filter(
             task -> task.nodeId() != null && view().node(task.nodeId()).hostname().equals(machine))
         .filter(task -> !view().specOf(task).mode().isJob() && !requires(task))
-        .anyMatch(
-            task ->
-                volumes(view().specOf(task))
-                    .filter(mount -> !mount.readOnly())
-                    .map(mount -> mount.source().replace("{{.Task.Slot}}", task.slot().toString()))
-                    .anyMatch(volume::equals));
+        .anyMatch(task ->
+            volumes(view().specOf(task))
+                .filter(mount -> !mount.readOnly())
+                .map(mount -> mount.source().replace("{{.Task.Slot}}", task.slot().toString()))
+                .anyMatch(volume::equals));
   }
 
   private void startedWithout(SimulatedContainer task, Access access, String machine, String what) {
@@ -387,9 +384,8 @@ final class ConfirmedRows {
         && expected(access).stream().allMatch(this::exists)
         && uses.stream()
             .filter(use -> !use.access.volume.equals(access.volume) && !use.machine.equals(home))
-            .noneMatch(
-                use ->
-                    accesses(task).stream().anyMatch(own -> own.volume.equals(use.access.volume)));
+            .noneMatch(use ->
+                accesses(task).stream().anyMatch(own -> own.volume.equals(use.access.volume)));
   }
 
   /**
@@ -544,17 +540,15 @@ final class ConfirmedRows {
 
   /** Records that a user has copied a volume, and has accepted the copy. */
   void moved(String volume, String from, String to) {
-    rows.replaceAll(
-        row ->
-            row.volume.equals(volume) && row.machine.equals(from)
-                ? new Row(row.id, volume, row.slot, to)
-                : row);
+    rows.replaceAll(row ->
+        row.volume.equals(volume) && row.machine.equals(from)
+            ? new Row(row.id, volume, row.slot, to)
+            : row);
     // The user has also chosen this copy for the slots whose data another service has left in it.
-    rows.removeIf(
-        row ->
-            row.volume.equals(volume)
-                && !row.machine.equals(to)
-                && limits.isReplacedBy(new Copy(volume, from), row));
+    rows.removeIf(row ->
+        row.volume.equals(volume)
+            && !row.machine.equals(to)
+            && limits.isReplacedBy(new Copy(volume, from), row));
     List<Use> moving =
         uses.stream()
             .filter(use -> use.access.volume.equals(volume) && use.machine.equals(from))

@@ -142,9 +142,8 @@ final class DatabaseOperations implements AutoCloseable {
             .filter(service -> !service.spec().mode().isJob())
             .map(Service::name)
             .toList();
-    all.forEach(
-        name ->
-            scope.services().update(name, spec -> spec.withLabel(ConfirmedRows.POLICY, "prefers")));
+    all.forEach(name ->
+        scope.services().update(name, spec -> spec.withLabel(ConfirmedRows.POLICY, "prefers")));
     pass(60);
     requireRunning(all);
     if (hasPartitions) {
@@ -268,13 +267,13 @@ final class DatabaseOperations implements AutoCloseable {
         String.format(
             Locale.ROOT,
             """
-      x-policy: &policy {swarm4j.moves.local-data: %s}
-      services:
-        app: {image: app, volumes: [%s"static:/static"], deploy: {replicas: %d, labels: *policy}}
-        proxy: {image: proxy, volumes: ["static:/static:ro"], deploy: {replicas: %d, labels: *policy}}
-        shipper: {image: shipper, volumes: ["logs:/logs:ro"], deploy: {replicas: %d, labels: *policy}}
-      volumes: {static: {}, logs: {}}
-      """,
+            x-policy: &policy {swarm4j.moves.local-data: %s}
+            services:
+              app: {image: app, volumes: [%s"static:/static"], deploy: {replicas: %d, labels: *policy}}
+              proxy: {image: proxy, volumes: ["static:/static:ro"], deploy: {replicas: %d, labels: *policy}}
+              shipper: {image: shipper, volumes: ["logs:/logs:ro"], deploy: {replicas: %d, labels: *policy}}
+            volumes: {static: {}, logs: {}}
+            """,
             mayPrefer ? any(List.of("prefers", "requires")) : "requires",
             any(List.of("", "\"logs:/logs\", ", "\"logs:/logs\", ")),
             1 + chance.nextInt(2),
@@ -467,12 +466,11 @@ final class DatabaseOperations implements AutoCloseable {
       unmounted.put(node, new LinkedHashMap<>(disk(node)));
       disk(node).clear();
     } else {
-      returning.forEach(
-          (volume, content) -> {
-            if (disk(node).putIfAbsent(volume, content) == null) {
-              rows.returned(volume.name(), node);
-            }
-          });
+      returning.forEach((volume, content) -> {
+        if (disk(node).putIfAbsent(volume, content) == null) {
+          rows.returned(volume.name(), node);
+        }
+      });
     }
     cluster.powerOn(node);
   }

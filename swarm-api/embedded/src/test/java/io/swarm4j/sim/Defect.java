@@ -65,13 +65,12 @@ enum Defect {
     List<Reconciler> more() {
       AtomicBoolean failed = new AtomicBoolean();
       return List.of(
-          new Meddler(
-              (task, tx) -> {
-                if (task.state() == TaskState.RUNNING && !failed.getAndSet(true)) {
-                  throw new IllegalStateException("on purpose");
-                }
-                return task;
-              }));
+          new Meddler((task, tx) -> {
+            if (task.state() == TaskState.RUNNING && !failed.getAndSet(true)) {
+              throw new IllegalStateException("on purpose");
+            }
+            return task;
+          }));
     }
   },
 
@@ -80,11 +79,10 @@ enum Defect {
     @Override
     List<Reconciler> more() {
       return List.of(
-          new Meddler(
-              (task, tx) ->
-                  task.desiredState() == TaskState.READY
-                      ? task.withDesiredState(TaskState.RUNNING)
-                      : task));
+          new Meddler((task, tx) ->
+              task.desiredState() == TaskState.READY
+                  ? task.withDesiredState(TaskState.RUNNING)
+                  : task));
     }
   },
 
@@ -101,11 +99,10 @@ enum Defect {
     @Override
     List<Reconciler> more() {
       return List.of(
-          new Meddler(
-              (task, tx) ->
-                  task.desiredState() == TaskState.READY && TaskWaits.isWaitingForStorage(task)
-                      ? task.withDesiredState(TaskState.RUNNING)
-                      : task));
+          new Meddler((task, tx) ->
+              task.desiredState() == TaskState.READY && TaskWaits.isWaitingForStorage(task)
+                  ? task.withDesiredState(TaskState.RUNNING)
+                  : task));
     }
   },
 
@@ -114,9 +111,8 @@ enum Defect {
     @Override
     List<Reconciler> more() {
       return List.of(
-          new Meddler(
-              (task, tx) ->
-                  task.holdsNode() && tx.node(task.nodeId()) == null ? orphaned(task) : task));
+          new Meddler((task, tx) ->
+              task.holdsNode() && tx.node(task.nodeId()) == null ? orphaned(task) : task));
     }
   },
 
@@ -139,13 +135,12 @@ enum Defect {
     @Override
     List<Reconciler> more() {
       return List.of(
-          new Meddler(
-              (task, tx) -> {
-                if (FormerLeases.of(tx.cluster()).recovered()) {
-                  tx.put(FormerLeases.NONE.storeIn(tx.cluster(), tx.now()));
-                }
-                return task;
-              }));
+          new Meddler((task, tx) -> {
+            if (FormerLeases.of(tx.cluster()).recovered()) {
+              tx.put(FormerLeases.NONE.storeIn(tx.cluster(), tx.now()));
+            }
+            return task;
+          }));
     }
   },
   /** Leases are measured with the wall clock instead of the monotonic clock. */
@@ -244,13 +239,12 @@ enum Defect {
     @Override
     List<Reconciler> more() {
       return List.of(
-          new Meddler(
-              (task, tx) ->
-                  task.state() == TaskState.RUNNING
-                          && task.nodeId() != null
-                          && task.id().hashCode() % 8 == 0
-                      ? task.withNodeId(another(tx, task.nodeId()))
-                      : task));
+          new Meddler((task, tx) ->
+              task.state() == TaskState.RUNNING
+                      && task.nodeId() != null
+                      && task.id().hashCode() % 8 == 0
+                  ? task.withNodeId(another(tx, task.nodeId()))
+                  : task));
     }
   },
 
@@ -269,11 +263,10 @@ enum Defect {
     @Override
     List<Reconciler> more() {
       return List.of(
-          new Meddler(
-              (task, tx) ->
-                  task.state() == TaskState.ASSIGNED && task.id().hashCode() % 4 == 0
-                      ? task.withAttachments(anothers(tx, task))
-                      : task));
+          new Meddler((task, tx) ->
+              task.state() == TaskState.ASSIGNED && task.id().hashCode() % 4 == 0
+                  ? task.withAttachments(anothers(tx, task))
+                  : task));
     }
   },
 
@@ -759,13 +752,12 @@ enum Defect {
     for (Volume volume : tx.volumes()) {
       List<Volume.Claim> kept =
           volume.claims().stream()
-              .filter(
-                  claim -> {
-                    Service service = tx.serviceNamed(claim.service());
-                    return service != null
-                        && tx.tasksIn(service.id(), claim.slot()).stream()
-                            .anyMatch(other -> other.desiredState() != TaskState.REMOVE);
-                  })
+              .filter(claim -> {
+                Service service = tx.serviceNamed(claim.service());
+                return service != null
+                    && tx.tasksIn(service.id(), claim.slot()).stream()
+                        .anyMatch(other -> other.desiredState() != TaskState.REMOVE);
+              })
               .toList();
       if (kept.size() < volume.claims().size()) {
         tx.put(volume.withClaims(kept));

@@ -56,23 +56,19 @@ class DivergedCopiesTest extends VolumeFixture {
             acme.services().explain(service).toString(),
             acme.volumes().explain("data@" + nodes[0]).toString());
     assertThat(reports)
-        .allSatisfy(
-            text ->
-                assertThat(text)
-                    .contains("has diverged", "swarm4j volume accept --scope acme data@")
-                    .contains(Stream.of(nodes).map(node -> "on node " + node).toList())
-                    .doesNotContain("volume rm", "release the", "prefers"));
+        .allSatisfy(text ->
+            assertThat(text)
+                .contains("has diverged", "swarm4j volume accept --scope acme data@")
+                .contains(Stream.of(nodes).map(node -> "on node " + node).toList())
+                .doesNotContain("volume rm", "release the", "prefers"));
   }
 
   static Stream<Arguments> waysToGiveUp() {
     return Stream.of("release", "delete")
-        .flatMap(
-            how ->
-                Stream.of("w1", "w2")
-                    .flatMap(
-                        node ->
-                            Stream.of("accept", "release")
-                                .map(next -> Arguments.of(how, node, next))));
+        .flatMap(how ->
+            Stream.of("w1", "w2")
+                .flatMap(node ->
+                    Stream.of("accept", "release").map(next -> Arguments.of(how, node, next))));
   }
 
   @ParameterizedTest

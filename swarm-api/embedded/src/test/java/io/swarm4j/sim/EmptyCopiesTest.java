@@ -25,10 +25,8 @@ class EmptyCopiesTest extends VolumeFixture {
 
   private boolean hasBothVolumes() {
     return cluster.runtime("w1").containers().stream()
-        .anyMatch(
-            task ->
-                task.isRunning()
-                    && task.context().service().task().container().mounts().size() == 2);
+        .anyMatch(task ->
+            task.isRunning() && task.context().service().task().container().mounts().size() == 2);
   }
 
   @ParameterizedTest

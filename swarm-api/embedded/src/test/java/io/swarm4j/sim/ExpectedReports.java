@@ -43,14 +43,13 @@ final class ExpectedReports {
         rows.sim.swarm().doctor().check().stream()
             .flatMap(diagnosis -> diagnosis.notices().stream())
             .toList();
-    rows.losses.removeIf(
-        task ->
-            !rows.serves(task)
-                || rows.scope
-                    .tasks()
-                    .explain(task.task().toString())
-                    .toString()
-                    .contains("without its data"));
+    rows.losses.removeIf(task ->
+        !rows.serves(task)
+            || rows.scope
+                .tasks()
+                .explain(task.task().toString())
+                .toString()
+                .contains("without its data"));
     rows.losses.forEach(task -> expect(false, Flaw.UNREPORTED_LOSS, task.context().name()));
     rows.abandoned.removeIf(row -> !rows.exists(row));
     // A machine that failed right after a first start has yet to report that it has the volume.

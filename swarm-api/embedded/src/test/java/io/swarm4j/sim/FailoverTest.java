@@ -48,11 +48,10 @@ class FailoverTest {
     /**
      * The leader sees the connection close, but the node keeps running behind a network partition.
      */
-    RESET(
-        (cluster, name) -> {
-          cluster.machine(name).link.close();
-          PARTITION.strike.accept(cluster, name);
-        });
+    RESET((cluster, name) -> {
+      cluster.machine(name).link.close();
+      PARTITION.strike.accept(cluster, name);
+    });
 
     @SuppressWarnings("ImmutableEnumChecker")
     final BiConsumer<SimulatedCluster, String> strike;
@@ -105,14 +104,13 @@ class FailoverTest {
 
   private static void assertAllRunWithin(SimulatedCluster cluster, Duration limit, String... lost) {
     assertThat(cluster.await(() -> runningBeside(cluster, lost).size() == SHARDS, limit))
-        .as(
-            () ->
-                "all run within "
-                    + limit
-                    + " with seed "
-                    + cluster.options().seed()
-                    + ":\n"
-                    + String.join("\n", cluster.trace().newest()))
+        .as(() ->
+            "all run within "
+                + limit
+                + " with seed "
+                + cluster.options().seed()
+                + ":\n"
+                + String.join("\n", cluster.trace().newest()))
         .isTrue();
     cluster.pass(ofMillis(50));
     List<SlotKey> slots =

@@ -71,11 +71,10 @@ final class LastingWaits {
   List<Task> waiting() {
     return rows.view().tasks().stream()
         .filter(task -> task.isDesiredAlive() && task.state().isBefore(TaskState.RUNNING))
-        .filter(
-            task ->
-                TaskWaits.isWaitingForVolume(task)
-                    || TaskWaits.isUnschedulable(task)
-                    || task.status().reason() instanceof Reason.AwaitingPredecessor)
+        .filter(task ->
+            TaskWaits.isWaitingForVolume(task)
+                || TaskWaits.isUnschedulable(task)
+                || task.status().reason() instanceof Reason.AwaitingPredecessor)
         .toList();
   }
 
@@ -166,13 +165,10 @@ final class LastingWaits {
 
   private List<Copy> used(List<Access> accesses, BiPredicate<Access, Use> test) {
     return rows.uses.stream()
-        .filter(
-            use ->
-                accesses.stream()
-                    .anyMatch(
-                        access ->
-                            access.volume().equals(use.access().volume())
-                                && test.test(access, use)))
+        .filter(use ->
+            accesses.stream()
+                .anyMatch(access ->
+                    access.volume().equals(use.access().volume()) && test.test(access, use)))
         .map(use -> new Copy(use.access().volume(), use.machine()))
         .toList();
   }

@@ -100,16 +100,13 @@ final class LateNodes {
     Set<Home> current = rows.stream().map(Home::of).collect(Collectors.toCollection(HashSet::new));
     uses.stream()
         .filter(use -> !use.access().follows())
-        .filter(
-            use ->
-                rows.stream()
-                    .noneMatch(
-                        row ->
-                            row.volume().equals(use.access().volume())
-                                && row.slot() == use.access().slot()))
-        .forEach(
-            use ->
-                current.add(new Home(use.access().volume(), use.access().slot(), use.machine())));
+        .filter(use ->
+            rows.stream()
+                .noneMatch(row ->
+                    row.volume().equals(use.access().volume())
+                        && row.slot() == use.access().slot()))
+        .forEach(use ->
+            current.add(new Home(use.access().volume(), use.access().slot(), use.machine())));
     unmoved.stream().filter(home -> !current.contains(home)).forEach(superseded::add);
     unmoved.retainAll(current);
     superseded.removeAll(current);

@@ -133,11 +133,10 @@ final class OutageOperations implements AutoCloseable {
   private void removeOtherData(int slot) {
     sim.swarm().volumes().list().stream()
         .filter(volume -> !volume.name().equals(volume(slot)))
-        .forEach(
-            volume -> {
-              sim.swarm().volumes().delete(volume.qualifiedName());
-              rows.givenUp(volume.name(), volume.hostname());
-            });
+        .forEach(volume -> {
+          sim.swarm().volumes().delete(volume.qualifiedName());
+          rows.givenUp(volume.name(), volume.hostname());
+        });
     pass(20);
   }
 

@@ -42,13 +42,12 @@ class SimulatedForwardingTest {
   private static CompletableFuture<Service> append(SimulatedCluster cluster, int number) {
     return cluster
         .requests()
-        .ofUser(
-            tx -> {
-              Service web = tx.serviceNamed("web");
-              String more = web.spec().labels().getOrDefault("seen", "") + number + " ";
-              ServiceWrites.update(tx, web, web.spec().withLabels(Map.of("seen", more)));
-              return tx.serviceNamed("web");
-            })
+        .ofUser(tx -> {
+          Service web = tx.serviceNamed("web");
+          String more = web.spec().labels().getOrDefault("seen", "") + number + " ";
+          ServiceWrites.update(tx, web, web.spec().withLabels(Map.of("seen", more)));
+          return tx.serviceNamed("web");
+        })
         .toCompletableFuture();
   }
 

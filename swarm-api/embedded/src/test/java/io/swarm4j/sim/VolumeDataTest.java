@@ -307,10 +307,8 @@ class VolumeDataTest extends VolumeFixture {
     settle();
     scale(1);
     assertThat(List.of(acme.services().explain("db").toString(), doctor()))
-        .allSatisfy(
-            text ->
-                assertThat(text)
-                    .contains("the removed slot db.1 has older data in volume data@w1"));
+        .allSatisfy(text ->
+            assertThat(text).contains("the removed slot db.1 has older data in volume data@w1"));
   }
 
   @Test

@@ -199,8 +199,7 @@ class VolumesAfterRestoreTest extends VolumeFixture {
 
   private static boolean isReady(View view, String hostname) {
     return view.nodes().stream()
-        .anyMatch(
-            node ->
-                node.hostname().equals(hostname) && node.status().state() == Node.NodeState.READY);
+        .anyMatch(node ->
+            node.hostname().equals(hostname) && node.status().state() == Node.NodeState.READY);
   }
 }

@@ -84,11 +84,10 @@ class WriteDefectsTest {
                 .mapToObj(seed -> simulation.run(seed).violation())
                 .filter(Objects::nonNull)
                 .findFirst())
-        .hasValueSatisfying(
-            found -> {
-              assertThat(found.invariant()).isEqualTo(HistoryStory.INVARIANT);
-              assertThat(found.breach()).contains("no order of the calls explains");
-            });
+        .hasValueSatisfying(found -> {
+          assertThat(found.invariant()).isEqualTo(HistoryStory.INVARIANT);
+          assertThat(found.breach()).contains("no order of the calls explains");
+        });
   }
 
   private record Engine(Function<ReplicaBackend, StateAccess> defect)
@@ -234,15 +233,14 @@ class WriteDefectsTest {
       Workload.Invocation call = workload.begin(name, mayWrite);
       connection
           .perform(call.operation())
-          .whenComplete(
-              (result, failure) -> {
-                if (failure == null) {
-                  workload.end(call, result);
-                  scheduleCall();
-                } else {
-                  cluster.supervision().breach("no call fails unexpectedly", name + ": " + failure);
-                }
-              });
+          .whenComplete((result, failure) -> {
+            if (failure == null) {
+              workload.end(call, result);
+              scheduleCall();
+            } else {
+              cluster.supervision().breach("no call fails unexpectedly", name + ": " + failure);
+            }
+          });
     }
   }
 
@@ -295,11 +293,10 @@ class WriteDefectsTest {
           new StoreTransaction(known(), manager().loop().now(), Integer.MAX_VALUE);
       return CompletableFuture.completedFuture(copy)
           .thenApply(request)
-          .handle(
-              (value, refusal) ->
-                  refusal == null && copy.size() == 0 && !isLeading()
-                      ? CompletableFuture.completedFuture(value)
-                      : sound.submit(context, request))
+          .handle((value, refusal) ->
+              refusal == null && copy.size() == 0 && !isLeading()
+                  ? CompletableFuture.completedFuture(value)
+                  : sound.submit(context, request))
           .thenCompose(answer -> answer);
     }
   }

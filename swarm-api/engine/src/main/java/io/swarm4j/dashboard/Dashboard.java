@@ -198,10 +198,8 @@ public final class Dashboard implements AutoCloseable {
     swarm
         .stacks()
         .warnings()
-        .forEach(
-            (stack, texts) ->
-                texts.forEach(
-                    text -> list.add(Json.object().put("stack", stack).put("text", text))));
+        .forEach((stack, texts) ->
+            texts.forEach(text -> list.add(Json.object().put("stack", stack).put("text", text))));
     return data(list);
   }
 

@@ -64,11 +64,10 @@ final class HistoryJson {
   static boolean isNotable(HistoryEntry entry) {
     return entry.id() instanceof TaskId
         ? entry.changes().stream()
-            .anyMatch(
-                change ->
-                    change.path().equals("state")
-                        ? NOTABLE_TASK_STATES.contains(change.after())
-                        : change.path().equals("node") && change.after() == null)
+            .anyMatch(change ->
+                change.path().equals("state")
+                    ? NOTABLE_TASK_STATES.contains(change.after())
+                    : change.path().equals("node") && change.after() == null)
         : isMark(entry);
   }
 

@@ -67,21 +67,20 @@ final class HistoryReader implements AutoCloseable {
    * events.
    */
   CompletionStage<Response> overview() {
-    return answer(
-        () -> {
-          History history = swarm.knownHistory();
-          catchUp(history);
-          Instant now = swarm.time().now();
-          ObjectNode json = Json.object().put("now", Json.time(now));
-          Instant first = history.firstTime();
-          if (first.isBefore(now)) {
-            json.put("first", Json.time(first));
-            marks.removeIf(mark -> mark.at().isBefore(first));
-          }
-          json.set("marks", Json.list(marks, HistoryJson::entry));
-          json.set("events", Json.array().addAll(events));
-          return Dashboard.data(json);
-        });
+    return answer(() -> {
+      History history = swarm.knownHistory();
+      catchUp(history);
+      Instant now = swarm.time().now();
+      ObjectNode json = Json.object().put("now", Json.time(now));
+      Instant first = history.firstTime();
+      if (first.isBefore(now)) {
+        json.put("first", Json.time(first));
+        marks.removeIf(mark -> mark.at().isBefore(first));
+      }
+      json.set("marks", Json.list(marks, HistoryJson::entry));
+      json.set("events", Json.array().addAll(events));
+      return Dashboard.data(json);
+    });
   }
 
   /**
@@ -110,27 +109,25 @@ final class HistoryReader implements AutoCloseable {
 
   /** Returns the most recent events up to the given time, newest first. */
   CompletionStage<Response> events(Instant upTo) {
-    return answer(
-        () -> {
-          History history = swarm.knownHistory();
-          List<ObjectNode> found =
-              HistoryJson.newest(history.during(upTo.minus(RECENT), upTo), MAX_EVENTS);
-          if (found.size() < MAX_EVENTS) {
-            found = HistoryJson.newest(history.during(Instant.EPOCH, upTo), MAX_EVENTS);
-          }
-          return Dashboard.data(Json.array().addAll(found));
-        });
+    return answer(() -> {
+      History history = swarm.knownHistory();
+      List<ObjectNode> found =
+          HistoryJson.newest(history.during(upTo.minus(RECENT), upTo), MAX_EVENTS);
+      if (found.size() < MAX_EVENTS) {
+        found = HistoryJson.newest(history.during(Instant.EPOCH, upTo), MAX_EVENTS);
+      }
+      return Dashboard.data(Json.array().addAll(found));
+    });
   }
 
   /** Returns the most recent history entries of a service, task or node, oldest first. */
   CompletionStage<Response> of(Id id) {
-    return answer(
-        () -> {
-          List<HistoryEntry> all = swarm.knownHistory().of(id);
-          List<HistoryEntry> last =
-              all.subList(Math.max(0, all.size() - MAX_ENTRIES_PER_OBJECT), all.size());
-          return Dashboard.data(Json.list(last, HistoryJson::entry));
-        });
+    return answer(() -> {
+      List<HistoryEntry> all = swarm.knownHistory().of(id);
+      List<HistoryEntry> last =
+          all.subList(Math.max(0, all.size() - MAX_ENTRIES_PER_OBJECT), all.size());
+      return Dashboard.data(Json.list(last, HistoryJson::entry));
+    });
   }
 
   /**
@@ -138,19 +135,18 @@ final class HistoryReader implements AutoCloseable {
    * reach back that far.
    */
   CompletionStage<Response> state(Instant at) {
-    return answer(
-        () -> {
-          Iterator<String> pieces;
-          try {
-            pieces = new Snapshot(swarm.knownHistory().at(at));
-          } catch (NotFoundException beforeAll) {
-            return Dashboard.page(404, String.valueOf(beforeAll.getMessage()));
-          }
-          return new Response.Streamed(
-              200,
-              Map.of("Content-Type", "application/json", "Cache-Control", "no-store"),
-              sink -> send(pieces, sink));
-        });
+    return answer(() -> {
+      Iterator<String> pieces;
+      try {
+        pieces = new Snapshot(swarm.knownHistory().at(at));
+      } catch (NotFoundException beforeAll) {
+        return Dashboard.page(404, String.valueOf(beforeAll.getMessage()));
+      }
+      return new Response.Streamed(
+          200,
+          Map.of("Content-Type", "application/json", "Cache-Control", "no-store"),
+          sink -> send(pieces, sink));
+    });
   }
 
   private static void send(Iterator<String> pieces, Sink sink) {

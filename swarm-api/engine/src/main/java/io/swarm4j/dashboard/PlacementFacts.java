@@ -52,13 +52,12 @@ final class PlacementFacts {
         .filter(Verdict.Refused.class::isInstance)
         .map(Verdict.Refused.class::cast)
         .limit(MAX_NODES)
-        .forEach(
-            refused ->
-                facts.put(
-                    "not on " + refused.node().hostname(),
-                    refused.refusals().stream()
-                        .map(Verdict.Refusal::text)
-                        .collect(Collectors.joining("; "))));
+        .forEach(refused ->
+            facts.put(
+                "not on " + refused.node().hostname(),
+                refused.refusals().stream()
+                    .map(Verdict.Refusal::text)
+                    .collect(Collectors.joining("; "))));
     facts.put(
         "would help", why.remedies().stream().map(Remedy::text).collect(Collectors.joining("; ")));
   }

@@ -27,12 +27,11 @@ final class UsageJson {
       return CompletableFuture.completedFuture(Dashboard.page(404, "page not found"));
     }
     return ask(swarm, object)
-        .handle(
-            (report, failure) ->
-                failure == null
-                    ? Dashboard.data(json(report))
-                    : Dashboard.page(
-                        503, "the resource usage is not available at the moment; try again later"));
+        .handle((report, failure) ->
+            failure == null
+                ? Dashboard.data(json(report))
+                : Dashboard.page(
+                    503, "the resource usage is not available at the moment; try again later"));
   }
 
   private static CompletionStage<UsageReport> ask(Swarm swarm, StoreObject object) {

@@ -111,14 +111,13 @@ public final class ClientCertificates {
             Certificates.fingerprint(certificate),
             certificate.getNotAfter().toInstant());
     host.join(
-        host.submit(
-            tx -> {
-              Scope present = scope == null ? null : scope(tx, scope.id().toString());
-              List<ClientCertificate> all = new ArrayList<>(IssuedCertificates.of(tx, present));
-              all.add(added);
-              IssuedCertificates.put(tx, present, all.stream().distinct().toList());
-              return added;
-            }));
+        host.submit(tx -> {
+          Scope present = scope == null ? null : scope(tx, scope.id().toString());
+          List<ClientCertificate> all = new ArrayList<>(IssuedCertificates.of(tx, present));
+          all.add(added);
+          IssuedCertificates.put(tx, present, all.stream().distinct().toList());
+          return added;
+        }));
     return new Issued(
         authority.stored().root(),
         Certificates.pem(List.of(certificate)),
@@ -135,14 +134,13 @@ public final class ClientCertificates {
     }
     ClientAuthority fresh = ApiAuthority.create(host.options().time());
     return host.join(
-        host.submit(
-            tx -> {
-              ClientAuthority present = tx.cluster().clientAuthority();
-              if (present == null) {
-                tx.put(tx.cluster().withClientAuthority(fresh));
-              }
-              return present == null ? fresh : present;
-            }));
+        host.submit(tx -> {
+          ClientAuthority present = tx.cluster().clientAuthority();
+          if (present == null) {
+            tx.put(tx.cluster().withClientAuthority(fresh));
+          }
+          return present == null ? fresh : present;
+        }));
   }
 
   /**
@@ -171,22 +169,21 @@ public final class ClientCertificates {
    */
   public List<ClientCertificate> revoke(String scope, String which) {
     return host.join(
-        host.submit(
-            tx -> {
-              Scope present = scope(tx, scope);
-              List<ClientCertificate> kept = new ArrayList<>(IssuedCertificates.of(tx, present));
-              List<ClientCertificate> revoked =
-                  kept.stream().filter(each -> matchesNameOrFingerprint(each, which)).toList();
-              if (revoked.isEmpty()) {
-                throw new NotFoundException(
-                    (present == null ? "the default scope" : "scope " + present.name())
-                        + " has no certificate with the name or fingerprint "
-                        + which);
-              }
-              kept.removeAll(revoked);
-              IssuedCertificates.put(tx, present, kept);
-              return revoked;
-            }));
+        host.submit(tx -> {
+          Scope present = scope(tx, scope);
+          List<ClientCertificate> kept = new ArrayList<>(IssuedCertificates.of(tx, present));
+          List<ClientCertificate> revoked =
+              kept.stream().filter(each -> matchesNameOrFingerprint(each, which)).toList();
+          if (revoked.isEmpty()) {
+            throw new NotFoundException(
+                (present == null ? "the default scope" : "scope " + present.name())
+                    + " has no certificate with the name or fingerprint "
+                    + which);
+          }
+          kept.removeAll(revoked);
+          IssuedCertificates.put(tx, present, kept);
+          return revoked;
+        }));
   }
 
   private static boolean matchesNameOrFingerprint(ClientCertificate certificate, String which) {

@@ -347,10 +347,8 @@ public final class EngineApi implements AutoCloseable {
      */
     public Builder tls(InetSocketAddress address, TlsOptions tls) {
       SslContext required = tls.context();
-      listens.add(
-          () ->
-              new Listen.Tcp(
-                  address, tokens == null ? required : tls.context(ClientAuth.OPTIONAL)));
+      listens.add(() ->
+          new Listen.Tcp(address, tokens == null ? required : tls.context(ClientAuth.OPTIONAL)));
       return this;
     }
 
@@ -368,12 +366,11 @@ public final class EngineApi implements AutoCloseable {
      * @since 0.3.0
      */
     public Builder tls(InetSocketAddress address) {
-      listens.add(
-          () ->
-              new Listen.Tcp(
-                  address,
-                  IssuedTls.context(
-                      seat, names, tokens == null ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL)));
+      listens.add(() ->
+          new Listen.Tcp(
+              address,
+              IssuedTls.context(
+                  seat, names, tokens == null ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL)));
       return this;
     }
 

@@ -34,14 +34,13 @@ final class PrefixProxy implements AutoCloseable {
 
   private static void begin(Work work) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                work.run();
-              } catch (IOException ended) {
-                // One side has closed the connection.
-              }
-            });
+        new Thread(() -> {
+          try {
+            work.run();
+          } catch (IOException ended) {
+            // One side has closed the connection.
+          }
+        });
     thread.setDaemon(true);
     thread.start();
   }

@@ -229,16 +229,15 @@ class CallersTest {
     EngineApi.Builder builder =
         EngineApi.of(fixture.swarm, "m1")
             .openTcp(TenantFixture.ANY_PORT)
-            .tokens(
-                token -> {
-                  if (token.equals("fails")) {
-                    throw new IllegalStateException("password of the database");
-                  } else if (token.equals("hangs")) {
-                    hanging.countDown();
-                    return verdict.join();
-                  }
-                  return Optional.of(new Caller("ann", "acme", ScopeRole.READ));
-                });
+            .tokens(token -> {
+              if (token.equals("fails")) {
+                throw new IllegalStateException("password of the database");
+              } else if (token.equals("hangs")) {
+                hanging.countDown();
+                return verdict.join();
+              }
+              return Optional.of(new Caller("ann", "acme", ScopeRole.READ));
+            });
     try (EngineApi api = builder.start()) {
       URI address = URI.create(api.hosts().get(0));
       for (long left = hanging.getCount(); left > 0; left--) {

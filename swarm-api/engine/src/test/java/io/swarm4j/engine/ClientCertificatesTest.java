@@ -204,13 +204,12 @@ class ClientCertificatesTest {
     swarm.scopes().create("busy", ScopeQuota.NONE);
 
     IntStream.range(0, 4)
-        .mapToObj(
-            n ->
-                CompletableFuture.runAsync(
-                    () ->
-                        ClientCertificates.of(nodes.get(n % 2).swarm())
-                            .issue(new Caller("c" + n, "busy", ScopeRole.READ), DAY),
-                    work -> new Thread(work).start()))
+        .mapToObj(n ->
+            CompletableFuture.runAsync(
+                () ->
+                    ClientCertificates.of(nodes.get(n % 2).swarm())
+                        .issue(new Caller("c" + n, "busy", ScopeRole.READ), DAY),
+                work -> new Thread(work).start()))
         .toList()
         .forEach(CompletableFuture::join);
 

@@ -157,13 +157,11 @@ class CompatibilityDocTest {
 
     assertThat(rows(section))
         .filteredOn(row -> !row.verdict().equals("supported"))
-        .allMatch(
-            row ->
-                manual.stream()
-                    .anyMatch(
-                        line ->
-                            line.contains(row.field() + "`")
-                                && line.endsWith("| " + row.verdict() + " |")));
+        .allMatch(row ->
+            manual.stream()
+                .anyMatch(line ->
+                    line.contains(row.field() + "`")
+                        && line.endsWith("| " + row.verdict() + " |")));
   }
 
   private static JsonNode value(Row row, String name) throws IOException {

@@ -66,15 +66,14 @@ final class DockerJavaLife {
   private void showNodes() {
     docker.listSwarmNodesCmd().exec().stream()
         .sorted(Comparator.comparing(node -> node.getDescription().getHostname()))
-        .map(
-            node ->
-                String.join(
-                    " ",
-                    "node",
-                    node.getDescription().getHostname(),
-                    node.getSpec().getRole().name().toLowerCase(Locale.ROOT),
-                    node.getSpec().getAvailability().name().toLowerCase(Locale.ROOT),
-                    node.getSpec().getLabels().getOrDefault("zone", "-")))
+        .map(node ->
+            String.join(
+                " ",
+                "node",
+                node.getDescription().getHostname(),
+                node.getSpec().getRole().name().toLowerCase(Locale.ROOT),
+                node.getSpec().getAvailability().name().toLowerCase(Locale.ROOT),
+                node.getSpec().getLabels().getOrDefault("zone", "-")))
         .forEach(said::add);
   }
 
@@ -169,9 +168,8 @@ final class DockerJavaLife {
     secret
         .getSpec()
         .getLabels()
-        .forEach(
-            (name, value) ->
-                said.add("secret " + secret.getSpec().getName() + " " + name + "=" + value));
+        .forEach((name, value) ->
+            said.add("secret " + secret.getSpec().getName() + " " + name + "=" + value));
     docker.removeSecretCmd(secret.getId()).exec();
     said.add("secrets left: " + docker.listSecretsCmd().exec().size());
   }

@@ -140,13 +140,12 @@ class EventsTest {
     BufferedReader stream = listen("{\"type\":{\"service\":true,\"config\":true}}");
     CompletableFuture<Void> letGo = new CompletableFuture<>();
     CompletableFuture<SwarmEvent> heard = new CompletableFuture<>();
-    swarm.watch(
-        event -> {
-          letGo.join();
-          if (event instanceof SwarmEvent.ServiceCreated) {
-            heard.complete(event);
-          }
-        });
+    swarm.watch(event -> {
+      letGo.join();
+      if (event instanceof SwarmEvent.ServiceCreated) {
+        heard.complete(event);
+      }
+    });
     CompletionStage<Boolean> waited =
         swarm.awaitAsync(view -> !view.services().isEmpty(), Duration.ofMinutes(2));
     Payload large = new Payload(new byte[400_000]);

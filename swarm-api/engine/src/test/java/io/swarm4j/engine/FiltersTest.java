@@ -166,10 +166,9 @@ class FiltersTest {
             fixture.swarm.await(
                 view ->
                     view.tasks().stream()
-                        .anyMatch(
-                            task ->
-                                view.nameOf(task).startsWith("open.")
-                                    && task.state() == TaskState.RUNNING),
+                        .anyMatch(task ->
+                            view.nameOf(task).startsWith("open.")
+                                && task.state() == TaskState.RUNNING),
                 Duration.ofSeconds(60)))
         .isTrue();
     String open = containers("", ",\"name\":[\"^open\\\\.1\\\\.\"]").get(0);

@@ -134,9 +134,8 @@ class LaggingFollowerRoutesTest {
     row(
         "POST /networks/create",
         () ->
-            managers.write(
-                tx ->
-                    Stream.ofNullable(tx.networkNamed("net")).forEach(net -> tx.delete(net.id()))),
+            managers.write(tx ->
+                Stream.ofNullable(tx.networkNamed("net")).forEach(net -> tx.delete(net.id()))),
         "",
         "{\"Name\":\"net\",\"Driver\":\"overlay\"}");
   }
@@ -146,10 +145,9 @@ class LaggingFollowerRoutesTest {
     String labelled = "{\"Name\":\"key\",\"Labels\":{\"a\":\"b\"}}";
     Runnable none =
         () ->
-            managers.write(
-                tx ->
-                    Stream.concat(tx.secrets().stream(), tx.configs().stream())
-                        .forEach(each -> tx.delete(each.id())));
+            managers.write(tx ->
+                Stream.concat(tx.secrets().stream(), tx.configs().stream())
+                    .forEach(each -> tx.delete(each.id())));
     Runnable one =
         () -> {
           none.run();
@@ -175,16 +173,15 @@ class LaggingFollowerRoutesTest {
     Runnable volume =
         () -> {
           Node home = leader.nodes().get("w1");
-          managers.write(
-              tx ->
-                  tx.put(
-                      new Volume(
-                          VolumeId.of("data", home.id()),
-                          Meta.NEW,
-                          "data",
-                          home.id(),
-                          "w1",
-                          List.of())));
+          managers.write(tx ->
+              tx.put(
+                  new Volume(
+                      VolumeId.of("data", home.id()),
+                      Meta.NEW,
+                      "data",
+                      home.id(),
+                      "w1",
+                      List.of())));
         };
     row("DELETE /volumes/{id}", volume, "data", "");
     query(
@@ -239,14 +236,13 @@ class LaggingFollowerRoutesTest {
     Requests atLeader = new Requests(ofLeader.hosts().get(0));
     Requests atFollower = new Requests(ofFollower.hosts().get(0));
     return rows.stream()
-        .map(
-            row ->
-                DynamicTest.dynamicTest(
-                    row.route(),
-                    () -> {
-                      send(row, atLeader, managers::catchUp);
-                      send(row, atFollower, () -> {});
-                    }));
+        .map(row ->
+            DynamicTest.dynamicTest(
+                row.route(),
+                () -> {
+                  send(row, atLeader, managers::catchUp);
+                  send(row, atFollower, () -> {});
+                }));
   }
 
   private void send(Row row, Requests manager, Runnable afterwards) {

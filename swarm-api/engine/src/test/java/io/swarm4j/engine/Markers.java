@@ -62,13 +62,11 @@ final class Markers {
   Set<String> foundIn(String text) {
     String letters = text.replace("\\u0000", "").toLowerCase(Locale.ROOT).replaceAll("[^a-z]+", "");
     Set<String> found = new TreeSet<>();
-    places.forEach(
-        (marker, place) -> {
-          if (letters.contains(marker.substring(0, PART))
-              || letters.contains(marker.substring(PART))) {
-            found.add(place);
-          }
-        });
+    places.forEach((marker, place) -> {
+      if (letters.contains(marker.substring(0, PART)) || letters.contains(marker.substring(PART))) {
+        found.add(place);
+      }
+    });
     return found;
   }
 

@@ -108,10 +108,8 @@ class MonitorApiTest {
   void otherMachinesNeedACertificate() {
     SwarmNode node = node("m1");
 
-    assertThatThrownBy(
-            () ->
-                MonitorApi.start(
-                    NodeSeat.of(node), new InetSocketAddress("0.0.0.0", 0), null, null))
+    assertThatThrownBy(() ->
+            MonitorApi.start(NodeSeat.of(node), new InetSocketAddress("0.0.0.0", 0), null, null))
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContaining("any other address requires TLS with client certificates");
   }

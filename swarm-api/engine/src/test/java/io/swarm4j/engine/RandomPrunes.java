@@ -49,9 +49,8 @@ final class RandomPrunes {
             SwarmNode.builder(folder.resolve("node"))
                 .hostname("m1")
                 .listen("127.0.0.1:0")
-                .runtime(
-                    (options, time, loop) ->
-                        ProcessRuntime.builder(time, folder.resolve("tasks")).build())
+                .runtime((options, time, loop) ->
+                    ProcessRuntime.builder(time, folder.resolve("tasks")).build())
                 .start();
         EngineApi api =
             EngineApi.of(node)

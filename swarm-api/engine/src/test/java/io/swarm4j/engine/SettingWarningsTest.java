@@ -36,7 +36,8 @@ class SettingWarningsTest {
     String json =
         """
         {"Name": "logged", "Colour": "red", "Labels": {"swarm4j.colour": "red"},
-         "TaskTemplate": {"ContainerSpec": {"Image": "app"}}}""";
+         "TaskTemplate": {"ContainerSpec": {"Image": "app"}}}\
+        """;
     JsonNode warnings;
     try (Swarm swarm = start("");
         EngineApi api = EngineApi.of(swarm, "m1").openTcp(TenantFixture.ANY_PORT).start()) {
@@ -51,11 +52,10 @@ class SettingWarningsTest {
 
     assertThat(warnings)
         .hasSize(2)
-        .allSatisfy(
-            warning ->
-                assertThat(log.list)
-                    .filteredOn(line -> line.getFormattedMessage().endsWith(warning.asText()))
-                    .hasSize(1));
+        .allSatisfy(warning ->
+            assertThat(log.list)
+                .filteredOn(line -> line.getFormattedMessage().endsWith(warning.asText()))
+                .hasSize(1));
   }
 
   @ParameterizedTest
@@ -75,8 +75,9 @@ class SettingWarningsTest {
           String.format(
               Locale.ROOT,
               """
-      {"Name": "db", "%s": {"Order": "%s"}, "TaskTemplate": {"ContainerSpec": {"Image": "app",
-       "Mounts": [{"Type": "volume", "Source": "%s", "Target": "/data", "ReadOnly": %s}]}}}""",
+              {"Name": "db", "%s": {"Order": "%s"}, "TaskTemplate": {"ContainerSpec": {"Image": "app",
+               "Mounts": [{"Type": "volume", "Source": "%s", "Target": "/data", "ReadOnly": %s}]}}}\
+              """,
               policy,
               order,
               volume,
@@ -162,7 +163,8 @@ class SettingWarningsTest {
           """
           {"Name": "db", "EndpointSpec": {"Ports": [{"TargetPort": 80, "PublishMode": "MODE"}]},
            "TaskTemplate": {"ContainerSpec": {"Image": "app"},
-                            "Networks": [{"Target": "first"}, {"Target": "second"}]}}"""
+                            "Networks": [{"Target": "first"}, {"Target": "second"}]}}\
+          """
               .replace("MODE", mode);
 
       Requests.Answer answer =
@@ -177,12 +179,11 @@ class SettingWarningsTest {
   private static Swarm start(String dataPath) {
     return Swarm.builder()
         .network(false)
-        .runtime(
-            (node, time, loop) -> {
-              SimulatedRuntime runtime = SimulatedRuntime.instant(loop, time.newChance());
-              runtime.describeAs(runtime.describe().withDataPathAddress(dataPath));
-              return runtime;
-            })
+        .runtime((node, time, loop) -> {
+          SimulatedRuntime runtime = SimulatedRuntime.instant(loop, time.newChance());
+          runtime.describeAs(runtime.describe().withDataPathAddress(dataPath));
+          return runtime;
+        })
         .start();
   }
 }

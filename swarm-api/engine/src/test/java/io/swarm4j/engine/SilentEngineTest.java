@@ -85,12 +85,11 @@ class SilentEngineTest {
   @Test
   void swarmEventsAreNotInsertedIntoAPartialEngineEvent() throws Exception {
     CompletableFuture<Sink> stream = new CompletableFuture<>();
-    start(
-        request ->
-            CompletableFuture.completedFuture(
-                request.path().endsWith("/events")
-                    ? new Response.Streamed(200, Map.of(), stream::complete)
-                    : refusal()));
+    start(request ->
+        CompletableFuture.completedFuture(
+            request.path().endsWith("/events")
+                ? new Response.Streamed(200, Map.of(), stream::complete)
+                : refusal()));
     try (Socket client = fixture.connect()) {
       client
           .getOutputStream()
@@ -119,12 +118,11 @@ class SilentEngineTest {
   @Test
   void pastEventsOfWhichTheEngineDeliversOnlySomeAreAborted() throws Exception {
     CompletableFuture<Sink> stream = new CompletableFuture<>();
-    start(
-        request ->
-            CompletableFuture.completedFuture(
-                request.path().endsWith("/events")
-                    ? new Response.Streamed(200, Map.of(), stream::complete)
-                    : refusal()));
+    start(request ->
+        CompletableFuture.completedFuture(
+            request.path().endsWith("/events")
+                ? new Response.Streamed(200, Map.of(), stream::complete)
+                : refusal()));
     try (Socket client = fixture.connect()) {
       client
           .getOutputStream()
@@ -202,12 +200,11 @@ class SilentEngineTest {
 
   @Test
   void proxiedRequestIsDowngradedToTheEnginesApiVersion() {
-    start(
-        request ->
-            CompletableFuture.completedFuture(
-                request.segments().equals(List.of("version"))
-                    ? version()
-                    : Response.of(200, "text/plain", request.target().getBytes(UTF_8))));
+    start(request ->
+        CompletableFuture.completedFuture(
+            request.segments().equals(List.of("version"))
+                ? version()
+                : Response.of(200, "text/plain", request.target().getBytes(UTF_8))));
     String asked = "";
     while (!asked.startsWith("/v1.41/")) { // Poll until the node has learned the engine's version.
       asked = new String(fixture.get("/v1.44/images/x/json?a=b").raw().body(), UTF_8);
@@ -218,14 +215,13 @@ class SilentEngineTest {
   @Test
   void aClientThatIsTooOldForTheEngineIsServedInTheEnginesOldestVersion() {
     String versions = "{\"ApiVersion\":\"1.52\",\"MinAPIVersion\":\"1.44\"}";
-    start(
-        request ->
-            CompletableFuture.completedFuture(
-                Response.of(
-                    200,
-                    "text/plain",
-                    (request.path().equals("/version") ? versions : request.target())
-                        .getBytes(UTF_8))));
+    start(request ->
+        CompletableFuture.completedFuture(
+            Response.of(
+                200,
+                "text/plain",
+                (request.path().equals("/version") ? versions : request.target())
+                    .getBytes(UTF_8))));
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
     String asked = "";
     // Poll until the node has learned the engine's version.
@@ -252,11 +248,10 @@ class SilentEngineTest {
   @Test
   void unresponsiveEngineIsAskedForItsVersionAtMostOnce() {
     AtomicInteger asked = new AtomicInteger();
-    start(
-        request -> {
-          asked.incrementAndGet();
-          return new CompletableFuture<>();
-        });
+    start(request -> {
+      asked.incrementAndGet();
+      return new CompletableFuture<>();
+    });
     for (int i = 0; i < 20; i++) {
       assertThat(fixture.get("/_ping").status()).isEqualTo(200);
     }
@@ -267,12 +262,8 @@ class SilentEngineTest {
   void anEndpointThatCanNotListenLeavesNothingBehind() throws InterruptedException {
     start(request -> CompletableFuture.completedFuture(refusal()));
     String name = "engine-w1-peer";
-    assertThatThrownBy(
-            () ->
-                EngineApi.of(fixture.swarm, "w1")
-                    .engine(address())
-                    .openTcp(fixture.address())
-                    .start())
+    assertThatThrownBy(() ->
+            EngineApi.of(fixture.swarm, "w1").engine(address()).openTcp(fixture.address()).start())
         .isInstanceOf(UnavailableException.class);
     List<Thread> own =
         Thread.getAllStackTraces().keySet().stream()

@@ -146,8 +146,9 @@ class SmallHeapTest {
     assertThat(manager.create("t0", "chatty", "chatty", 30, 10).join().statusCode()).isEqualTo(201);
     String loop =
         """
-      {"Name": "loop", "TaskTemplate": {"ContainerSpec": {"Image": "brief"},
-       "RestartPolicy": {"Delay": 1000000, "MaxAttempts": 1000000}}}""";
+        {"Name": "loop", "TaskTemplate": {"ContainerSpec": {"Image": "brief"},
+         "RestartPolicy": {"Delay": 1000000, "MaxAttempts": 1000000}}}\
+        """;
     assertThat(manager.send("t1", "/services/create", loop).join().statusCode()).isEqualTo(201);
 
     int idle = 0;

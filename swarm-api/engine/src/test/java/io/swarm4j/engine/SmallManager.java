@@ -86,11 +86,9 @@ final class SmallManager {
     EngineApi api =
         builder
             .openTcp(TenantFixture.ANY_PORT)
-            .tokens(
-                scope ->
-                    Optional.of(
-                        new Caller(
-                            "ann", scope.equals("operator") ? "" : scope, ScopeRole.ADMINISTER)))
+            .tokens(scope ->
+                Optional.of(
+                    new Caller("ann", scope.equals("operator") ? "" : scope, ScopeRole.ADMINISTER)))
             .start();
     System.out.println(">" + api.hosts().get(0) + " " + join);
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));

@@ -158,15 +158,14 @@ class StacksBothWaysTest {
     TaskSpec task = spec.task();
     List<PortSpec> ports =
         spec.endpoint().ports().stream()
-            .map(
-                port ->
-                    new PortSpec(
-                        port.name(),
-                        port.protocol(),
-                        port.target(),
-                        port.published(),
-                        port.publishMode(),
-                        List.of()))
+            .map(port ->
+                new PortSpec(
+                    port.name(),
+                    port.protocol(),
+                    port.target(),
+                    port.published(),
+                    port.publishMode(),
+                    List.of()))
             .sorted(Comparator.comparing(PortSpec::toString))
             .toList();
     UpdatePolicy rollback = spec.rollback();
@@ -180,12 +179,11 @@ class StacksBothWaysTest {
             task.withContainer(comparable(task.container()))
                 .withPlacement(
                     task.placement()
-                        .with(
-                            it ->
-                                it.preferences(
-                                    task.placement().preferences().stream()
-                                        .filter(SpreadPreference::hasEffect)
-                                        .toList())))
+                        .with(it ->
+                            it.preferences(
+                                task.placement().preferences().stream()
+                                    .filter(SpreadPreference::hasEffect)
+                                    .toList())))
                 .withDependsOn(List.of())
                 .withNetworks(
                     sorted(

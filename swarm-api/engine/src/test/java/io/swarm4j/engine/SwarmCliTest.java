@@ -114,10 +114,9 @@ class SwarmCliTest {
                   .await(
                       view ->
                           view.nodes().stream()
-                              .anyMatch(
-                                  each ->
-                                      each.hostname().equals(other)
-                                          && each.status().state().name().equals(state)),
+                              .anyMatch(each ->
+                                  each.hostname().equals(other)
+                                      && each.status().state().name().equals(state)),
                       Duration.ofSeconds(60)))
           .as("%s becomes %s", other, state)
           .isTrue();

@@ -69,17 +69,17 @@ class SwarmEntryTest {
         requests.post(
             "/swarm/init",
             """
-   {"ForceNewCluster": true, "AutoLockManagers": true, "SubnetSize": 26}
-   """);
+            {"ForceNewCluster": true, "AutoLockManagers": true, "SubnetSize": 26}
+            """);
     ClusterSpec before = node.swarm().view().cluster().spec();
 
     var forced =
         requests.post(
             "/swarm/init",
             """
-   {"ForceNewCluster": true, "AdvertiseAddr": "127.0.0.1", "SubnetSize": 24,
-    "Spec": {"Orchestration": {"TaskHistoryRetentionLimit": 2}, "EncryptionConfig": {}}}
-   """);
+            {"ForceNewCluster": true, "AdvertiseAddr": "127.0.0.1", "SubnetSize": 24,
+             "Spec": {"Orchestration": {"TaskHistoryRetentionLimit": 2}, "EncryptionConfig": {}}}
+            """);
 
     assertThat(forced.json()).isEqualTo(begun.json());
     assertThat(node.swarm().view().cluster().spec()).isEqualTo(before.withTaskHistoryLimit(2));
@@ -97,11 +97,10 @@ class SwarmEntryTest {
     var notAlone = requests.post("/swarm/init", "{\"ForceNewCluster\":true}");
 
     assertThat(List.of(moved, notAlone))
-        .allSatisfy(
-            answer -> {
-              assertThat(answer.status()).isEqualTo(400);
-              assertThat(answer.message()).contains("start it with --force-new-cluster");
-            });
+        .allSatisfy(answer -> {
+          assertThat(answer.status()).isEqualTo(400);
+          assertThat(answer.message()).contains("start it with --force-new-cluster");
+        });
   }
 
   /**

@@ -36,10 +36,8 @@ final class TenantFixture implements AutoCloseable {
         Swarm.builder()
             .workers(1)
             .network(false)
-            .admission(
-                request ->
-                    reviewed.add(
-                        request.caller() + " in " + request.scope() + ": " + request.kind()))
+            .admission(request ->
+                reviewed.add(request.caller() + " in " + request.scope() + ": " + request.kind()))
             .image(
                 "app",
                 task -> {

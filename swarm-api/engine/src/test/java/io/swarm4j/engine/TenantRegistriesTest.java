@@ -47,10 +47,9 @@ class TenantRegistriesTest {
     engine.createContext("/", this::answerAsEngine);
     engine.start();
     fixture =
-        new TenantFixture(
-            builder ->
-                builder.registriesThrough(
-                    EngineAddress.of("tcp://127.0.0.1:" + engine.getAddress().getPort())));
+        new TenantFixture(builder ->
+            builder.registriesThrough(
+                EngineAddress.of("tcp://127.0.0.1:" + engine.getAddress().getPort())));
     ann = fixture.token("ann", "acme", ScopeRole.DEPLOY);
   }
 

@@ -283,10 +283,9 @@ class TenantWalkTest {
     assertThat(fixture.swarm.audit().events()).noneMatch(event -> event.actor().equals("ann"));
     assertThat(askedOfEngine)
         // The API sends these requests on its own behalf.
-        .allMatch(
-            path ->
-                path.matches(
-                    "/_ping|/version|/auth|/v[0-9.]+/distribution/.*")); // by the API itself, or
+        .allMatch(path ->
+            path.matches(
+                "/_ping|/version|/auth|/v[0-9.]+/distribution/.*")); // by the API itself, or
     // for a registry
   }
 

@@ -33,9 +33,8 @@ class WorkerVolumesTest {
     return SwarmNode.builder(folder.resolve(name))
         .hostname(name)
         .listen("127.0.0.1:0")
-        .runtime(
-            (options, time, loop) ->
-                ProcessRuntime.builder(time, folder.resolve(name + "-tasks")).build())
+        .runtime((options, time, loop) ->
+            ProcessRuntime.builder(time, folder.resolve(name + "-tasks")).build())
         .start();
   }
 

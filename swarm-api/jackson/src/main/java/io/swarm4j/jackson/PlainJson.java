@@ -157,15 +157,14 @@ final class PlainJson {
   private static InvalidSpecException withoutPrefix(InvalidSpecException refused, String prefix) {
     return new InvalidSpecException(
         refused.faults().stream()
-            .map(
-                each ->
-                    each.path().startsWith(prefix)
-                        ? new Fault(
-                            each.code(),
-                            each.path().substring(prefix.length()),
-                            each.value(),
-                            each.accepted())
-                        : each)
+            .map(each ->
+                each.path().startsWith(prefix)
+                    ? new Fault(
+                        each.code(),
+                        each.path().substring(prefix.length()),
+                        each.value(),
+                        each.accepted())
+                    : each)
             .toList());
   }
 

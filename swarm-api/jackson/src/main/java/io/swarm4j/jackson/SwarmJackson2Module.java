@@ -83,9 +83,8 @@ public final class SwarmJackson2Module extends Module {
             return PlainJson.supports(type.getRawClass()) ? new Reader(type.getRawClass()) : null;
           }
         });
-    context.addKeyDeserializers(
-        (type, config, description) ->
-            TextTypes.has(type.getRawClass()) ? new KeyReader(type.getRawClass()) : null);
+    context.addKeyDeserializers((type, config, description) ->
+        TextTypes.has(type.getRawClass()) ? new KeyReader(type.getRawClass()) : null);
   }
 
   private static final class Writer extends JsonSerializer<Object> {

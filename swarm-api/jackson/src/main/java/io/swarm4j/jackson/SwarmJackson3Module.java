@@ -91,9 +91,8 @@ public final class SwarmJackson3Module extends JacksonModule {
             return PlainJson.supports(type);
           }
         });
-    context.addKeyDeserializers(
-        (type, config, description) ->
-            TextTypes.has(type.getRawClass()) ? new KeyReader(type.getRawClass()) : null);
+    context.addKeyDeserializers((type, config, description) ->
+        TextTypes.has(type.getRawClass()) ? new KeyReader(type.getRawClass()) : null);
   }
 
   private static final class Writer extends ValueSerializer<Object> {

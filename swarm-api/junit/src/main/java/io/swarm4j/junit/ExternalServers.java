@@ -45,20 +45,18 @@ final class ExternalServers {
     String place = setup.getClass().getSimpleName() + ".externalServers()";
     setup
         .externalServers()
-        .forEach(
-            (key, address) -> {
-              ServicePort port = ServicePort.parse(key, file.stack(), place);
-              mapped
-                  .servers
-                  .computeIfAbsent(port.service(), first -> new TreeMap<>())
-                  .put(port.port(), reachable(address, place + " maps " + key + " to "));
-            });
-    mapped.servers.forEach(
-        (service, ports) ->
-            builder.image(
-                image(service),
-                task -> forward(task, ports),
-                image -> ports.keySet().forEach(image::expose)));
+        .forEach((key, address) -> {
+          ServicePort port = ServicePort.parse(key, file.stack(), place);
+          mapped
+              .servers
+              .computeIfAbsent(port.service(), first -> new TreeMap<>())
+              .put(port.port(), reachable(address, place + " maps " + key + " to "));
+        });
+    mapped.servers.forEach((service, ports) ->
+        builder.image(
+            image(service),
+            task -> forward(task, ports),
+            image -> ports.keySet().forEach(image::expose)));
     return file.withServices(mapped::forwarding);
   }
 
@@ -92,9 +90,8 @@ final class ExternalServers {
     }
     List<PortSpec> published =
         service.endpoint().ports().stream()
-            .filter(
-                port ->
-                    port.protocol() == PortSpec.Protocol.TCP && ports.containsKey(port.target()))
+            .filter(port ->
+                port.protocol() == PortSpec.Protocol.TCP && ports.containsKey(port.target()))
             .toList();
     TaskSpec task =
         service

@@ -55,11 +55,10 @@ final class LocalPorts implements AutoCloseable {
             .map(found -> ServicePort.parse(found.group(1), file.stack(), PLACE))
             .distinct()
             .toList();
-    return file.withServices(
-        service ->
-            publish(
-                service,
-                needed.stream().filter(port -> port.service().equals(service.name())).toList()));
+    return file.withServices(service ->
+        publish(
+            service,
+            needed.stream().filter(port -> port.service().equals(service.name())).toList()));
   }
 
   private ServiceSpec publish(ServiceSpec service, List<ServicePort> needed) {
@@ -79,17 +78,16 @@ final class LocalPorts implements AutoCloseable {
     // Remembers the free port that replaces each published port of the stack file. A TCP and a UDP
     // port with the same number thus get the same replacement.
     Map<Integer, Integer> moved = new TreeMap<>();
-    ports.replaceAll(
-        port -> {
-          if (port.published() != 0) {
-            return test.freePorts()
-                ? at(port, moved.computeIfAbsent(port.published(), fixed -> free()))
-                : port;
-          }
-          return test.freePorts() || needed.stream().anyMatch(each -> each.isTargetOf(port))
-              ? at(port, free())
-              : port;
-        });
+    ports.replaceAll(port -> {
+      if (port.published() != 0) {
+        return test.freePorts()
+            ? at(port, moved.computeIfAbsent(port.published(), fixed -> free()))
+            : port;
+      }
+      return test.freePorts() || needed.stream().anyMatch(each -> each.isTargetOf(port))
+          ? at(port, free())
+          : port;
+    });
     ServiceSpec published =
         service.withEndpoint(new EndpointSpec(service.endpoint().mode(), ports));
     return moved.isEmpty()
@@ -122,13 +120,11 @@ final class LocalPorts implements AutoCloseable {
    */
   Map<String, String> properties(Optional<StackFile> file) {
     Map<String, String> filled = new LinkedHashMap<>(properties);
-    file.ifPresent(
-        published ->
-            filled.replaceAll(
-                (name, value) ->
-                    PLACEHOLDER
-                        .matcher(value)
-                        .replaceAll(found -> "" + port(found.group(1), published.stack()))));
+    file.ifPresent(published ->
+        filled.replaceAll((name, value) ->
+            PLACEHOLDER
+                .matcher(value)
+                .replaceAll(found -> "" + port(found.group(1), published.stack()))));
     return filled;
   }
 

@@ -173,8 +173,7 @@ final class MethodRuns {
 
   private static Optional<Entry> entry(ExtensionContext context) {
     return invocationOf(context)
-        .map(
-            invocation ->
-                invocation.getStore(NAMESPACE).get(invocation.getUniqueId(), Entry.class));
+        .map(invocation ->
+            invocation.getStore(NAMESPACE).get(invocation.getUniqueId(), Entry.class));
   }
 }

@@ -38,12 +38,11 @@ final class PropertyReads extends PropertiesPropertySource {
     if (sources.get(NAME) instanceof PropertiesPropertySource original) {
       PropertyReads reads = new PropertyReads(original.getSource());
       sources.replace(NAME, reads);
-      context.addApplicationListener(
-          event -> {
-            if (event instanceof ContextRefreshedEvent) {
-              reads.started = true;
-            }
-          });
+      context.addApplicationListener(event -> {
+        if (event instanceof ContextRefreshedEvent) {
+          reads.started = true;
+        }
+      });
     }
   }
 

@@ -93,19 +93,18 @@ final class SpringBeans {
             .orElse(context.getRequiredTestInstance());
     ApplicationContext beans = properties.isEmpty() ? null : contextOf(user.getClass(), context);
     if (beans != null && beans.getEnvironment() instanceof ConfigurableEnvironment environment) {
-      properties.forEach(
-          (name, value) -> {
-            Property property = new Property(name, declared.getOrDefault(name, value), value);
-            if (!property.isOverriddenIn(environment.getPropertySources())) {
-              property.checkBeans(environment.getPropertySources());
-              for (var parent = beans.getParent(); parent != null; parent = parent.getParent()) {
-                if (parent.getEnvironment() instanceof ConfigurableEnvironment inherited) {
-                  property.checkBeans(inherited.getPropertySources());
-                }
-              }
-              property.checkFields(user);
+      properties.forEach((name, value) -> {
+        Property property = new Property(name, declared.getOrDefault(name, value), value);
+        if (!property.isOverriddenIn(environment.getPropertySources())) {
+          property.checkBeans(environment.getPropertySources());
+          for (var parent = beans.getParent(); parent != null; parent = parent.getParent()) {
+            if (parent.getEnvironment() instanceof ConfigurableEnvironment inherited) {
+              property.checkBeans(inherited.getPropertySources());
             }
-          });
+          }
+          property.checkFields(user);
+        }
+      });
     }
   }
 
@@ -115,10 +114,9 @@ final class SpringBeans {
                 instance.getClass(), field -> true, HierarchyTraversalMode.TOP_DOWN)
                 .stream(),
             Stream.of(instance.getClass().getDeclaredConstructors())
-                .flatMap(
-                    each ->
-                        Stream.<AnnotatedElement>concat(
-                            Stream.of(each), Stream.of(each.getParameters()))))
+                .flatMap(each ->
+                    Stream.<AnnotatedElement>concat(
+                        Stream.of(each), Stream.of(each.getParameters()))))
         .flatMap(element -> Stream.of(element.getAnnotations()))
         .anyMatch(annotation -> INJECTIONS.contains(annotation.annotationType().getSimpleName()));
   }
@@ -130,19 +128,17 @@ final class SpringBeans {
       Optional<PropertySource<?>> overriding =
           sources.stream()
               .takeWhile(source -> !source.getName().equals(PropertyReads.NAME))
-              .filter(
-                  source ->
-                      source instanceof EnumerablePropertySource && source.containsProperty(name))
+              .filter(source ->
+                  source instanceof EnumerablePropertySource && source.containsProperty(name))
               .findFirst();
-      overriding.ifPresent(
-          source ->
-              StackFile.print(
-                  List.of(
-                      "Spring takes "
-                          + name
-                          + " from '"
-                          + source.getName()
-                          + "' instead of from @SwarmTest; remove it there if the beans are to use the swarm")));
+      overriding.ifPresent(source ->
+          StackFile.print(
+              List.of(
+                  "Spring takes "
+                      + name
+                      + " from '"
+                      + source.getName()
+                      + "' instead of from @SwarmTest; remove it there if the beans are to use the swarm")));
       return overriding.isPresent();
     }
 

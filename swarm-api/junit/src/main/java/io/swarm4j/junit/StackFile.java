@@ -196,27 +196,24 @@ record StackFile(
    */
   private static Stack forTest(Stack stack, boolean real) {
     List<ServiceSpec> services = new ArrayList<>(stack.services());
-    services.replaceAll(
-        service -> {
-          if (!ComposeProject.RESTART_UNSET.equals(service.labels().get(ComposeProject.LABEL))) {
-            return service;
-          }
-          TaskSpec task = service.task();
-          Map<String, String> labels = new HashMap<>(service.labels());
-          labels.put(ComposeProject.LABEL, ComposeProject.RESTART_KILLED);
-          return real
-              ? service.withLabels(labels)
-              : service.withTask(
-                  task.withRestart(
-                      task.effectiveRestart().withCondition(RestartCondition.ON_FAILURE)));
-        });
+    services.replaceAll(service -> {
+      if (!ComposeProject.RESTART_UNSET.equals(service.labels().get(ComposeProject.LABEL))) {
+        return service;
+      }
+      TaskSpec task = service.task();
+      Map<String, String> labels = new HashMap<>(service.labels());
+      labels.put(ComposeProject.LABEL, ComposeProject.RESTART_KILLED);
+      return real
+          ? service.withLabels(labels)
+          : service.withTask(
+              task.withRestart(task.effectiveRestart().withCondition(RestartCondition.ON_FAILURE)));
+    });
     if (real) {
-      services.replaceAll(
-          service -> {
-            Map<String, String> labels = new HashMap<>(service.labels());
-            labels.put(Disclosure.TEST_LABEL, "");
-            return service.withLabels(labels);
-          });
+      services.replaceAll(service -> {
+        Map<String, String> labels = new HashMap<>(service.labels());
+        labels.put(Disclosure.TEST_LABEL, "");
+        return service.withLabels(labels);
+      });
     }
     return withServices(stack, services);
   }

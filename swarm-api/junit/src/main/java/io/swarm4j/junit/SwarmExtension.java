@@ -154,11 +154,10 @@ public final class SwarmExtension
       IneffectiveUses.checkNestedClasses(context.getRequiredTestClass());
     }
     shared(context)
-        .ifPresent(
-            swarm -> {
-              discardOutdatedBeans(context, swarm);
-              swarm.admit(context, false);
-            });
+        .ifPresent(swarm -> {
+          discardOutdatedBeans(context, swarm);
+          swarm.admit(context, false);
+        });
   }
 
   /**
@@ -355,16 +354,14 @@ public final class SwarmExtension
    */
   private static Optional<SharedSwarm> shared(ExtensionContext context) {
     return Contexts.owningClass(context)
-        .map(
-            owner ->
-                owner
-                    .getStore(NAMESPACE)
-                    .getOrComputeIfAbsent(
-                        owner.getUniqueId(),
-                        id ->
-                            ClassUse.begin(Contexts.annotation(owner).orElseThrow(), owner, false),
-                        ClassUse.class)
-                    .swarm());
+        .map(owner ->
+            owner
+                .getStore(NAMESPACE)
+                .getOrComputeIfAbsent(
+                    owner.getUniqueId(),
+                    id -> ClassUse.begin(Contexts.annotation(owner).orElseThrow(), owner, false),
+                    ClassUse.class)
+                .swarm());
   }
 
   @Override

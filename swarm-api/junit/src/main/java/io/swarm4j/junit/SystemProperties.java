@@ -42,13 +42,12 @@ final class SystemProperties {
     synchronized (HOLDERS) {
       HOLDERS.forEach(added::requireAgreement);
       HOLDERS.add(added);
-      properties.forEach(
-          (name, value) -> {
-            String former = System.setProperty(name, value);
-            if (!FORMER.containsKey(name)) {
-              FORMER.put(name, former);
-            }
-          });
+      properties.forEach((name, value) -> {
+        String former = System.setProperty(name, value);
+        if (!FORMER.containsKey(name)) {
+          FORMER.put(name, former);
+        }
+      });
     }
     return added;
   }
@@ -57,20 +56,19 @@ final class SystemProperties {
     if (testId.startsWith(other.testId + "/")) {
       return;
     }
-    properties.forEach(
-        (name, value) -> {
-          if (!other.properties.getOrDefault(name, value).equals(value)) {
-            throw new ExtensionConfigurationException(
-                testName
-                    + " and "
-                    + other.testName
-                    + " run at the same time, and their swarms set the system property "
-                    + name
-                    + " to different values, so one test would use the services of the other."
-                    + " Give both the same @SwarmTest(shared = true), or annotate both with"
-                    + " @ResourceLock(Resources.SYSTEM_PROPERTIES)");
-          }
-        });
+    properties.forEach((name, value) -> {
+      if (!other.properties.getOrDefault(name, value).equals(value)) {
+        throw new ExtensionConfigurationException(
+            testName
+                + " and "
+                + other.testName
+                + " run at the same time, and their swarms set the system property "
+                + name
+                + " to different values, so one test would use the services of the other."
+                + " Give both the same @SwarmTest(shared = true), or annotate both with"
+                + " @ResourceLock(Resources.SYSTEM_PROPERTIES)");
+      }
+    });
   }
 
   /** Releases the properties. Idempotent. */

@@ -151,11 +151,10 @@ class AbandonedThreadsTest {
       laterTestRuns.complete(true);
 
       assertThat(refusals.get(60, SECONDS))
-          .allSatisfy(
-              refusal ->
-                  assertThat(refusal)
-                      .isInstanceOf(ConflictException.class)
-                      .hasMessageContaining("JUnit has abandoned this thread"));
+          .allSatisfy(refusal ->
+              assertThat(refusal)
+                  .isInstanceOf(ConflictException.class)
+                  .hasMessageContaining("JUnit has abandoned this thread"));
       FaultScopesTest.assertDown(swarm, "c");
     }
   }
@@ -178,11 +177,10 @@ class AbandonedThreadsTest {
 
     assertThat(FrameworksTest.run(false, test, Later.class))
         .singleElement()
-        .satisfies(
-            failure -> {
-              assertThat(failure).hasMessageContaining("timed out");
-              assertThat(failure.getSuppressed()).noneMatch(AssertionError.class::isInstance);
-            });
+        .satisfies(failure -> {
+          assertThat(failure).hasMessageContaining("timed out");
+          assertThat(failure.getSuppressed()).noneMatch(AssertionError.class::isInstance);
+        });
     assertThat(refusals).isDone();
   }
 }

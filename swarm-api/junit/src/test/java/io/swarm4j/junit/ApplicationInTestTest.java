@@ -159,10 +159,9 @@ class ApplicationInTestTest {
     assertThat(SWARMS).hasSize(3);
     assertThat(Set.copyOf(SWARMS))
         .hasSize(2)
-        .allSatisfy(
-            swarm ->
-                assertThatThrownBy(() -> swarm.networks().create(NetworkSpec.overlay("n")))
-                    .isInstanceOf(UnavailableException.class));
+        .allSatisfy(swarm ->
+            assertThatThrownBy(() -> swarm.networks().create(NetworkSpec.overlay("n")))
+                .isInstanceOf(UnavailableException.class));
     assertThat(System.getProperty("db.port")).isNull();
   }
 

@@ -271,15 +271,14 @@ class FaultScopesTest {
     @TestFactory
     Stream<DynamicTest> scenarios(Swarm swarm) {
       return Stream.of("a", "b", "c")
-          .map(
-              service ->
-                  DynamicTest.dynamicTest(
-                      service,
-                      () -> {
-                        assertDown(swarm);
-                        swarm.faults().outage(service);
-                        assertThat(service).isNotEqualTo("b");
-                      }));
+          .map(service ->
+              DynamicTest.dynamicTest(
+                  service,
+                  () -> {
+                    assertDown(swarm);
+                    swarm.faults().outage(service);
+                    assertThat(service).isNotEqualTo("b");
+                  }));
     }
   }
 
@@ -299,11 +298,10 @@ class FaultScopesTest {
     assertThat(printed.toString(UTF_8)).contains("the dynamic test 'a' has left a fault open");
     assertThat(failures)
         .singleElement()
-        .satisfies(
-            failure ->
-                assertThat(failure.getSuppressed()[0])
-                    .hasMessageContaining("begins: outage of scopes_b")
-                    .hasMessageEndingWith("scenarios-2"));
+        .satisfies(failure ->
+            assertThat(failure.getSuppressed()[0])
+                .hasMessageContaining("begins: outage of scopes_b")
+                .hasMessageEndingWith("scenarios-2"));
   }
 
   @SwarmTest(kind = IN_JVM, workers = 0)

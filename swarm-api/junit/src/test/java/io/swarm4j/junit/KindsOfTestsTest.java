@@ -63,7 +63,8 @@ class KindsOfTestsTest {
           return List.of(
               DynamicTest.dynamicTest("a", () -> { BODY }),
               DynamicContainer.dynamicContainer("b", List.of(DynamicTest.dynamicTest("c", () -> { BODY }))));
-        }"""),
+        }\
+        """),
     NESTED("", "@Nested class Inner { @RepeatedTest(2) ON void a(Swarm s) { BODY } }"),
     PARAMETERIZED_CLASS(
         "@ParameterizedClass @ValueSource(ints = {1, 2})",
@@ -105,13 +106,10 @@ class KindsOfTestsTest {
   private static Stream<Column> columns() {
     if (ALL) {
       return Stream.of(Launch.values())
-          .flatMap(
-              launch ->
-                  IntStream.range(0, 16)
-                      .mapToObj(
-                          n ->
-                              new Column(
-                                  (n & 1) > 0, (n & 2) > 0, (n & 4) > 0, (n & 8) > 0, launch)));
+          .flatMap(launch ->
+              IntStream.range(0, 16)
+                  .mapToObj(
+                      n -> new Column((n & 1) > 0, (n & 2) > 0, (n & 4) > 0, (n & 8) > 0, launch)));
     }
     return Stream.of(
         new Column(false, false, false, false, Launch.TOGETHER),
@@ -169,14 +167,14 @@ class KindsOfTestsTest {
                                   : "Integer.getInteger(\"table." + name + "\")",
                               enclosing));
       return """
-          class %1$s {
-            static class Bean { @Value("${table.%1$s:0}") int port; }
-            @Retention(RetentionPolicy.RUNTIME) %2$s @interface Composed {}
-            %3$s abstract static class Base { @Autowired Bean bean; }
-            %4$s @Timeout(120) static class A extends Base { %5$s }
-            %4$s @Timeout(120) static class B extends Base { %5$s }
-          }
-          """
+      class %1$s {
+        static class Bean { @Value("${table.%1$s:0}") int port; }
+        @Retention(RetentionPolicy.RUNTIME) %2$s @interface Composed {}
+        %3$s abstract static class Base { @Autowired Bean bean; }
+        %4$s @Timeout(120) static class A extends Base { %5$s }
+        %4$s @Timeout(120) static class B extends Base { %5$s }
+      }
+      """
           .formatted(
               name, annotation, place == Place.BASE_CLASS ? annotation : "", onClass, members);
     }
@@ -187,11 +185,10 @@ class KindsOfTestsTest {
         assertThat(swarms).as("the bodies that have run").isEmpty();
         assertThat(failures)
             .isNotEmpty()
-            .allSatisfy(
-                failure ->
-                    assertThat(failure)
-                        .isInstanceOf(ExtensionConfigurationException.class)
-                        .hasMessageMatching(".*(on the class|annotate both).*"));
+            .allSatisfy(failure ->
+                assertThat(failure)
+                    .isInstanceOf(ExtensionConfigurationException.class)
+                    .hasMessageMatching(".*(on the class|annotate both).*"));
         return;
       }
       assertThat(failures).isEmpty();
@@ -293,14 +290,12 @@ class KindsOfTestsTest {
         new TestExecutionListener() {
           @Override
           public void executionFinished(TestIdentifier test, TestExecutionResult result) {
-            failures.forEach(
-                (cell, ofCell) ->
-                    result
-                        .getThrowable()
-                        .filter(
-                            any ->
-                                test.getParentId().isEmpty() || test.getUniqueId().contains(cell))
-                        .ifPresent(ofCell::add));
+            failures.forEach((cell, ofCell) ->
+                result
+                    .getThrowable()
+                    .filter(
+                        any -> test.getParentId().isEmpty() || test.getUniqueId().contains(cell))
+                    .ifPresent(ofCell::add));
           }
         };
     // The build's listeners would report the plain twin of an annotated method as a skipped test.

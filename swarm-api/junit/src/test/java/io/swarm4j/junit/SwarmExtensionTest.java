@@ -78,11 +78,10 @@ class SwarmExtensionTest {
   @Test
   void aSingleSeedIsRunAgainOnRequest() {
     List<Throwable> failures =
-        run(
-            builder ->
-                builder
-                    .selectors(selectClass(Failing.class))
-                    .configurationParameter("swarm4j.seed", "77"));
+        run(builder ->
+            builder
+                .selectors(selectClass(Failing.class))
+                .configurationParameter("swarm4j.seed", "77"));
 
     assertThat(failures).hasSize(1);
     assertThat(failures.get(0).getSuppressed()[0]).hasMessageContaining("-Dswarm4j.seed=77");

@@ -406,13 +406,12 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       file.save(Phase.FORMED, members);
     }
     phase = Phase.FORMED;
-    node.confirm(
-        manager -> {
-          if (manager == null) {
-            host.taskAccess().endLogs();
-          }
-          backend.use(manager);
-        });
+    node.confirm(manager -> {
+      if (manager == null) {
+        host.taskAccess().endLogs();
+      }
+      backend.use(manager);
+    });
     onMember.run();
   }
 
@@ -494,18 +493,17 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
 
   @Override
   public CompletionStage<List<String>> addresses() {
-    return work.call(
-        () -> {
-          List<String> addresses = MemberLists.resolve(members);
-          MemberNode member = member();
-          if (member != null) {
-            // Gives the node the current addresses of all cluster members as further addresses to
-            // try. The node thus finds the managers even if all their addresses have changed at
-            // once.
-            member.alsoTry(addresses);
-          }
-          return addresses;
-        });
+    return work.call(() -> {
+      List<String> addresses = MemberLists.resolve(members);
+      MemberNode member = member();
+      if (member != null) {
+        // Gives the node the current addresses of all cluster members as further addresses to
+        // try. The node thus finds the managers even if all their addresses have changed at
+        // once.
+        member.alsoTry(addresses);
+      }
+      return addresses;
+    });
   }
 
   @Override
@@ -544,50 +542,44 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
 
   @Override
   public CompletionStage<?> found(String ownAddress) {
-    return step(
-        () -> {
-          LOG.info("no member of {} has stored state, so this member creates the swarm", members);
-          enterSwarm(
-              false,
-              () ->
-                  node.create(
-                      at(ownAddress), settings.cluster(), Availability.ACTIVE, this::prepare));
-        });
+    return step(() -> {
+      LOG.info("no member of {} has stored state, so this member creates the swarm", members);
+      enterSwarm(
+          false,
+          () ->
+              node.create(at(ownAddress), settings.cluster(), Availability.ACTIVE, this::prepare));
+    });
   }
 
   @Override
   public CompletionStage<?> join(String leader, String ownAddress) {
     String address = advertised == null ? ownAddress : advertised;
-    return step(
-        () -> {
-          KeyPair pair = CertificateAuthority.newKey();
-          Payload request = new Payload(CertificateAuthority.request(pair));
-          Reply reply = claim(leader, new Claim(address, settings.hostname(), request));
-          Admission admission = reply.admission();
-          if (admission == null) {
-            throw new Formation.MustWaitException(
-                "waits until the leader at "
-                    + leader
-                    + " has a free manager position for this member");
-          }
-          boolean formed = reply.standing().phase() == Phase.FORMED;
-          try (JoinWatch watch = new JoinWatch(loop, this)) {
-            NodeOperations.Preparation watched =
-                fresh -> {
-                  prepare(fresh);
-                  if (!formed) {
-                    watch.start(fresh::abandonJoin);
-                  }
-                };
-            enterSwarm(
-                formed,
-                () -> node.join(at(ownAddress), Joining.Result.of(pair, admission), watched));
-          }
+    return step(() -> {
+      KeyPair pair = CertificateAuthority.newKey();
+      Payload request = new Payload(CertificateAuthority.request(pair));
+      Reply reply = claim(leader, new Claim(address, settings.hostname(), request));
+      Admission admission = reply.admission();
+      if (admission == null) {
+        throw new Formation.MustWaitException(
+            "waits until the leader at " + leader + " has a free manager position for this member");
+      }
+      boolean formed = reply.standing().phase() == Phase.FORMED;
+      try (JoinWatch watch = new JoinWatch(loop, this)) {
+        NodeOperations.Preparation watched =
+            fresh -> {
+              prepare(fresh);
+              if (!formed) {
+                watch.start(fresh::abandonJoin);
+              }
+            };
+        enterSwarm(
+            formed, () -> node.join(at(ownAddress), Joining.Result.of(pair, admission), watched));
+      }
 
-          if (formed) {
-            confirmFormation();
-          }
-        });
+      if (formed) {
+        confirmFormation();
+      }
+    });
   }
 
   private Reply claim(String leader, Claim claim) {
@@ -662,27 +654,25 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
 
   @Override
   public CompletionStage<?> resume() {
-    return step(
-        () -> {
-          try {
-            stopListening();
-            resumeNode();
-          } catch (RuntimeException | Error failed) {
-            listen();
-            throw failed;
-          }
-        });
+    return step(() -> {
+      try {
+        stopListening();
+        resumeNode();
+      } catch (RuntimeException | Error failed) {
+        listen();
+        throw failed;
+      }
+    });
   }
 
   @Override
   public CompletionStage<?> discard(String why) {
-    return step(
-        () -> {
-          LOG.warn(
-              "this member moves its copy of the state aside and joins the cluster again: {}", why);
-          file.save(Phase.ENTERING, members);
-          resetToEmpty();
-        });
+    return step(() -> {
+      LOG.warn(
+          "this member moves its copy of the state aside and joins the cluster again: {}", why);
+      file.save(Phase.ENTERING, members);
+      resetToEmpty();
+    });
   }
 
   @Override
@@ -710,14 +700,13 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   }
 
   private CompletionStage<?> step(Runnable step) {
-    return work.call(
-        () -> {
-          if (closing) {
-            throw notReadyError();
-          }
-          step.run();
-          return phase;
-        });
+    return work.call(() -> {
+      if (closing) {
+        throw notReadyError();
+      }
+      step.run();
+      return phase;
+    });
   }
 
   private synchronized void listen() {
@@ -762,11 +751,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     // Checks again after catching up with the Raft log, before telling the calling node that it has
     // been replaced. This manager may be a deposed leader that does not know the calling node yet.
     return part.caughtUp()
-        .thenApply(
-            now ->
-                new Reply(
-                    MemberReplacement.isReplaced(part.view(), asker) ? own.replacingAsker() : own,
-                    null));
+        .thenApply(now ->
+            new Reply(
+                MemberReplacement.isReplaced(part.view(), asker) ? own.replacingAsker() : own,
+                null));
   }
 
   /** Stops cluster formation from starting any further step. Called before the node is closed. */

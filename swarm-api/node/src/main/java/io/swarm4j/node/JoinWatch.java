@@ -48,15 +48,14 @@ final class JoinWatch implements AutoCloseable {
         .addresses()
         .thenCompose(this::allAwaitALeader)
         .exceptionally(unanswered -> false)
-        .thenAccept(
-            stalled -> {
-              if (stalled) {
-                abandon.accept(
-                    "the cluster lost its leader before it had formed, so this member starts over");
-              } else {
-                start(abandon);
-              }
-            });
+        .thenAccept(stalled -> {
+          if (stalled) {
+            abandon.accept(
+                "the cluster lost its leader before it had formed, so this member starts over");
+          } else {
+            start(abandon);
+          }
+        });
   }
 
   private CompletionStage<Boolean> allAwaitALeader(List<String> addresses) {

@@ -84,10 +84,8 @@ class AdvertisedPortsTest {
       assertThat(swarm.services().health("web").ports()).isEmpty();
       assertThat(swarm.portProblems())
           .singleElement()
-          .satisfies(
-              problem ->
-                  assertThat(problem.address().getAddress().getHostAddress())
-                      .isEqualTo(ADVERTISED));
+          .satisfies(problem ->
+              assertThat(problem.address().getAddress().getHostAddress()).isEqualTo(ADVERTISED));
     }
 
     private static void localhostClaimsBothAddresses(Swarm swarm) throws IOException {

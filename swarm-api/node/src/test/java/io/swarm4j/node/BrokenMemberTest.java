@@ -62,13 +62,12 @@ class BrokenMemberTest {
 
   private void assertStepsAside(ThreeMembers members, int broken, String cause) {
     SwarmNode other = members.nodes[(broken + 1) % 3];
-    ThreeMembers.eventually(
-        () -> {
-          assertThat(holders).hasSize(1).doesNotContain(broken);
-          assertThat(members.nodes[broken].troubles().toString()).contains(cause);
-          assertThat(other.warnings().toString()).contains("node m" + broken, cause);
-          assertThat(other.troubles()).isEmpty();
-        });
+    ThreeMembers.eventually(() -> {
+      assertThat(holders).hasSize(1).doesNotContain(broken);
+      assertThat(members.nodes[broken].troubles().toString()).contains(cause);
+      assertThat(other.warnings().toString()).contains("node m" + broken, cause);
+      assertThat(other.troubles()).isEmpty();
+    });
     assertThat(overlapped).isFalse();
     assertThat(other.swarm().services().tasks("plain"))
         .hasSize(3)
@@ -137,10 +136,9 @@ class BrokenMemberTest {
           .manager(broken)
           .manager()
           .loop()
-          .execute(
-              () -> {
-                throw new OutOfMemoryError("Java heap space");
-              });
+          .execute(() -> {
+            throw new OutOfMemoryError("Java heap space");
+          });
 
       assertStepsAside(members, broken, "the heap was full");
       assertThat(members.nodes[broken].failure().orElseThrow()).contains("Restart the process");

@@ -175,35 +175,34 @@ class ClosingRunsTest {
     Semaphore working = new Semaphore(0);
     Workers.Builder builder = Workers.builder();
     RestartPolicy once = RestartPolicy.DEFAULT.withCondition(RestartPolicy.RestartCondition.NONE);
-    WAYS.forEach(
-        (way, notice) -> {
-          for (String start : List.of("started", "enqueued", "scheduled")) {
-            String name = start + "-" + way;
-            Workers.Code<Call> code =
-                call -> {
-                  if (reopened) {
-                    finished.add(name);
-                  } else {
-                    working.release();
-                    notice.run(call);
-                  }
-                };
-            if (start.equals("scheduled")) {
-              builder.scheduled(name, "0 0 29 2 *", code);
-            } else {
-              builder.job(
-                  name,
-                  List.of(),
-                  call -> {
-                    code.run(call);
-                    return "done";
-                  });
-            }
-            builder.customize(
-                name, spec -> spec.withStopGrace(Duration.ofMillis(500)).withRestart(once));
-            expected.add(name);
-          }
-        });
+    WAYS.forEach((way, notice) -> {
+      for (String start : List.of("started", "enqueued", "scheduled")) {
+        String name = start + "-" + way;
+        Workers.Code<Call> code =
+            call -> {
+              if (reopened) {
+                finished.add(name);
+              } else {
+                working.release();
+                notice.run(call);
+              }
+            };
+        if (start.equals("scheduled")) {
+          builder.scheduled(name, "0 0 29 2 *", code);
+        } else {
+          builder.job(
+              name,
+              List.of(),
+              call -> {
+                code.run(call);
+                return "done";
+              });
+        }
+        builder.customize(
+            name, spec -> spec.withStopGrace(Duration.ofMillis(500)).withRestart(once));
+        expected.add(name);
+      }
+    });
     JvmImage plain =
         task -> {
           String name = task.name().replaceFirst("\\..*", "");

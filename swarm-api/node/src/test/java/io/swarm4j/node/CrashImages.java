@@ -105,12 +105,11 @@ final class CrashImages {
   private static void stopAtSteps(ReferenceType type) {
     STEPS.get(type.name()).stream()
         .flatMap(name -> type.methodsByName(name).stream())
-        .forEach(
-            method ->
-                type.virtualMachine()
-                    .eventRequestManager()
-                    .createBreakpointRequest(method.location())
-                    .enable());
+        .forEach(method ->
+            type.virtualMachine()
+                .eventRequestManager()
+                .createBreakpointRequest(method.location())
+                .enable());
   }
 
   private void copyIfChanged() throws IOException {

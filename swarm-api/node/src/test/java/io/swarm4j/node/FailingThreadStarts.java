@@ -125,12 +125,11 @@ final class FailingThreadStarts {
     }
     String method =
         StackWalker.getInstance()
-            .walk(
-                frames ->
-                    frames
-                        .filter(frame -> !STARTERS.matcher(frame.getClassName()).matches())
-                        .map(frame -> frame.getClassName() + "." + frame.getMethodName())
-                        .findFirst())
+            .walk(frames ->
+                frames
+                    .filter(frame -> !STARTERS.matcher(frame.getClassName()).matches())
+                    .map(frame -> frame.getClassName() + "." + frame.getMethodName())
+                    .findFirst())
             .orElse("the JDK")
             .replaceAll("[a-z0-9.]*\\.(?=[A-Z])|\\$\\d+", "");
     // Ids, addresses and counters differ between runs.

@@ -109,16 +109,14 @@ final class FailingWrites {
     }
     try (ThreeMembers members = new ThreeMembers(root.resolve("disk"))) {
       prepare(members);
-      withFault(
-          () -> {
-            operate(members);
-            // The failing call may come only after the victim has become ready.
-            ThreeMembers.eventually(
-                () -> {
-                  members.heal();
-                  members.assertLedgerNowOn(victim);
-                });
-          });
+      withFault(() -> {
+        operate(members);
+        // The failing call may come only after the victim has become ready.
+        ThreeMembers.eventually(() -> {
+          members.heal();
+          members.assertLedgerNowOn(victim);
+        });
+      });
       members.heal();
       members.write();
       if (operation == Operation.CHANGE_OF_VOTERS) {
@@ -175,11 +173,10 @@ final class FailingWrites {
       case ROTATION_OF_ROOT -> {
         String former = members.nodes[2].rootCertificate();
         ThreeMembers.eventually(members.nodes[2]::rotateRoot);
-        ThreeMembers.eventually(
-            () -> {
-              members.heal();
-              assertThat(members.nodes[2].rootCertificate()).isNotEqualTo(former);
-            });
+        ThreeMembers.eventually(() -> {
+          members.heal();
+          assertThat(members.nodes[2].rootCertificate()).isNotEqualTo(former);
+        });
       }
       default -> {} // The start of the stopped members is the operation.
     }
@@ -189,18 +186,16 @@ final class FailingWrites {
   private void runSingleManager() throws IOException {
     Swarm.Builder builder = Swarm.builder().network(false).dataDirectory(root.resolve("disk/m0"));
     List<String> confirmed = new ArrayList<>();
-    withFault(
-        () ->
-            ThreeMembers.eventually(
-                () -> {
-                  try (Swarm swarm = builder.start()) {
-                    while (confirmed.size() < 80) {
-                      String name = UUID.randomUUID().toString();
-                      swarm.configs().create(ConfigSpec.of(name, "x".repeat(480_000)));
-                      confirmed.add(name);
-                    }
-                  }
-                }));
+    withFault(() ->
+        ThreeMembers.eventually(() -> {
+          try (Swarm swarm = builder.start()) {
+            while (confirmed.size() < 80) {
+              String name = UUID.randomUUID().toString();
+              swarm.configs().create(ConfigSpec.of(name, "x".repeat(480_000)));
+              confirmed.add(name);
+            }
+          }
+        }));
     try (Swarm swarm = builder.start()) {
       assertThat(swarm.configs().list())
           .extracting(config -> config.spec().name())

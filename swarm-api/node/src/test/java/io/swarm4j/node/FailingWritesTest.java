@@ -80,11 +80,10 @@ class FailingWritesTest {
     assertThat(
             output
                 .lines()
-                .filter(
-                    line ->
-                        line.startsWith("outcome")
-                            || line.startsWith("Exception in")
-                            || line.equals(FailingWrites.PASSED)))
+                .filter(line ->
+                    line.startsWith("outcome")
+                        || line.startsWith("Exception in")
+                        || line.equals(FailingWrites.PASSED)))
         .contains(FailingWrites.PASSED);
   }
 }

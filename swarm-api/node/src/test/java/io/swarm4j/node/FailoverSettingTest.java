@@ -138,13 +138,12 @@ class FailoverSettingTest {
     assertThatThrownBy(() -> nodes.builder("a").failover(ofMillis(1999)))
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContainingAll("failover", "1999ms", "2s");
-    assertThatThrownBy(
-            () ->
-                nodes
-                    .builder("a")
-                    .failover(Duration.ofSeconds(3))
-                    .electionTimeout(Duration.ofSeconds(1))
-                    .start())
+    assertThatThrownBy(() ->
+            nodes
+                .builder("a")
+                .failover(Duration.ofSeconds(3))
+                .electionTimeout(Duration.ofSeconds(1))
+                .start())
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContainingAll("electionTimeout", "1s", "250ms", "failover of 3s");
   }

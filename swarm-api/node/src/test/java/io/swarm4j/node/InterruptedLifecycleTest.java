@@ -104,11 +104,10 @@ class InterruptedLifecycleTest {
         nodes
             .builder("held")
             .listen(address)
-            .runtime(
-                (options, time, loop) -> {
-                  hold();
-                  return JvmRuntime.builder(time).build();
-                })
+            .runtime((options, time, loop) -> {
+              hold();
+              return JvmRuntime.builder(time).build();
+            })
             .start());
   }
 

@@ -195,15 +195,14 @@ class ManagersTest {
     second.swarm().services().create(TestNodes.idle("mine", 0));
     AtomicBoolean done = new AtomicBoolean();
     CompletableFuture<Integer> busy =
-        CompletableFuture.supplyAsync(
-            () -> {
-              int count = 0;
-              while (!done.get()) {
-                count++;
-                label(first, "busy", count);
-              }
-              return count;
-            });
+        CompletableFuture.supplyAsync(() -> {
+          int count = 0;
+          while (!done.get()) {
+            count++;
+            label(first, "busy", count);
+          }
+          return count;
+        });
 
     for (int i = 1; i <= 20; i++) {
       label(second, "mine", i);
@@ -232,13 +231,12 @@ class ManagersTest {
         .swarm()
         .services()
         .createAsync(TestNodes.idle(name, 0))
-        .handle(
-            (created, failure) -> {
-              if (failure != null) {
-                assertThat(Failures.cause(failure)).isInstanceOf(ConflictException.class);
-              }
-              return failure == null;
-            })
+        .handle((created, failure) -> {
+          if (failure != null) {
+            assertThat(Failures.cause(failure)).isInstanceOf(ConflictException.class);
+          }
+          return failure == null;
+        })
         .toCompletableFuture();
   }
 

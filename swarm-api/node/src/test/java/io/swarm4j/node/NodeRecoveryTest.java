@@ -174,10 +174,9 @@ class NodeRecoveryTest {
     SwarmNodeBuilder refusing =
         nodes
             .builder("n1")
-            .runtime(
-                (node, time, loop) -> {
-                  throw new ConflictException("another node uses this host");
-                });
+            .runtime((node, time, loop) -> {
+              throw new ConflictException("another node uses this host");
+            });
 
     assertThatThrownBy(() -> refusing.restore(backup, key))
         .hasMessage("another node uses this host");
@@ -190,18 +189,17 @@ class NodeRecoveryTest {
   private SwarmNodeBuilder withVolumes(String name, List<Volumes.Held> held) {
     return nodes
         .builder(name)
-        .runtime(
-            (node, time, loop) -> {
-              Runtime runtime = SimulatedRuntime.instant(loop, time.newChance());
-              return (Runtime)
-                  Proxy.newProxyInstance(
-                      Runtime.class.getClassLoader(),
-                      new Class<?>[] {Runtime.class},
-                      (proxy, method, arguments) ->
-                          method.getName().equals("heldVolumes")
-                              ? CompletableFuture.completedFuture(held)
-                              : method.invoke(runtime, arguments));
-            });
+        .runtime((node, time, loop) -> {
+          Runtime runtime = SimulatedRuntime.instant(loop, time.newChance());
+          return (Runtime)
+              Proxy.newProxyInstance(
+                  Runtime.class.getClassLoader(),
+                  new Class<?>[] {Runtime.class},
+                  (proxy, method, arguments) ->
+                      method.getName().equals("heldVolumes")
+                          ? CompletableFuture.completedFuture(held)
+                          : method.invoke(runtime, arguments));
+        });
   }
 
   private NodeCredentials credentialsIn(String name) {
@@ -216,21 +214,19 @@ class NodeRecoveryTest {
     try (GrpcEventLoops loops = new GrpcEventLoops("test-net", time);
         ManagerClient client =
             new ManagerClient(NodeTls.client(() -> credentials, time), loops, "x")) {
-      assertThatThrownBy(
-              () ->
-                  client
-                      .call(
-                          HostPort.parse(manager.address()),
-                          NodeProtocol.RENEW,
-                          new RenewRequest(new Payload(request)),
-                          Duration.ofSeconds(20))
-                      .toCompletableFuture()
-                      .join())
-          .satisfies(
-              failed ->
-                  assertThat(((ManagerClient.Refusal) failed.getCause()).toException())
-                      .isInstanceOf(PermissionDeniedException.class)
-                      .hasMessageContaining("was removed from swarm"));
+      assertThatThrownBy(() ->
+              client
+                  .call(
+                      HostPort.parse(manager.address()),
+                      NodeProtocol.RENEW,
+                      new RenewRequest(new Payload(request)),
+                      Duration.ofSeconds(20))
+                  .toCompletableFuture()
+                  .join())
+          .satisfies(failed ->
+              assertThat(((ManagerClient.Refusal) failed.getCause()).toException())
+                  .isInstanceOf(PermissionDeniedException.class)
+                  .hasMessageContaining("was removed from swarm"));
     }
   }
 

@@ -57,10 +57,9 @@ class RehearsalTest {
         .listen(addresses.get(0))
         .members(addresses)
         .secret(TestCluster.SECRET)
-        .runtime(
-            (node, time, loop) -> {
-              throw new AssertionError("a rehearsal must not create the configured runtime");
-            });
+        .runtime((node, time, loop) -> {
+          throw new AssertionError("a rehearsal must not create the configured runtime");
+        });
   }
 
   @Test

@@ -31,18 +31,14 @@ class ReplicatedScopesTest {
 
       List<Service> created =
           IntStream.range(0, TENANTS)
-              .mapToObj(
-                  i ->
-                      managers
-                          .get(i % 2)
-                          .scopes()
-                          .createAsync("t" + i, ScopeQuota.NONE)
-                          .thenCompose(
-                              tenant ->
-                                  tenant
-                                      .services()
-                                      .createAsync(TestNodes.idle("web", i == 19 ? 1 : 0)))
-                          .toCompletableFuture())
+              .mapToObj(i ->
+                  managers
+                      .get(i % 2)
+                      .scopes()
+                      .createAsync("t" + i, ScopeQuota.NONE)
+                      .thenCompose(tenant ->
+                          tenant.services().createAsync(TestNodes.idle("web", i == 19 ? 1 : 0)))
+                      .toCompletableFuture())
               .toList()
               .stream()
               .map(CompletableFuture::join)

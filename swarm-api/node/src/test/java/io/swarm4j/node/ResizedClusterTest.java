@@ -75,10 +75,9 @@ class ResizedClusterTest {
         TestCluster.await(
             () ->
                 first.swarm().nodes().list().stream()
-                    .allMatch(
-                        node ->
-                            node.role() == node.spec().role()
-                                && (node.manager() == null || node.manager().reachable())),
+                    .allMatch(node ->
+                        node.role() == node.spec().role()
+                            && (node.manager() == null || node.manager().reachable())),
             first::troubles);
       }
       apply(1);

@@ -311,10 +311,9 @@ class SwarmNodeTest {
         nodes.own(
             nodes
                 .builder("w1")
-                .runtime(
-                    (node, time, loop) -> {
-                      throw new UnavailableException("no engine here");
-                    })
+                .runtime((node, time, loop) -> {
+                  throw new UnavailableException("no engine here");
+                })
                 .start());
     String sameManager = manager.address().replace("127.0.0.1", "localhost");
     ThrowingCallable join =
@@ -409,11 +408,10 @@ class SwarmNodeTest {
             nodes
                 .builder("hidden")
                 .advertise("127.0.0.9") // Nothing listens at this address.
-                .runtime(
-                    (node, time, loop) -> {
-                      admitted.complete(null);
-                      return JvmRuntime.builder(time).build();
-                    })
+                .runtime((node, time, loop) -> {
+                  admitted.complete(null);
+                  return JvmRuntime.builder(time).build();
+                })
                 .start());
     String token = manager.joinToken(NodeRole.MANAGER);
     CompletableFuture<NodeIdentity> joined =
@@ -435,12 +433,10 @@ class SwarmNodeTest {
         nodes.own(
             nodes
                 .builder("m1")
-                .externalAuthority(
-                    (request, identity, life) ->
-                        CompletableFuture.<List<X509Certificate>>supplyAsync(
-                            () -> {
-                              throw new ConflictException("no more certificates today");
-                            }))
+                .externalAuthority((request, identity, life) ->
+                    CompletableFuture.<List<X509Certificate>>supplyAsync(() -> {
+                      throw new ConflictException("no more certificates today");
+                    }))
                 .start());
 
     assertThatThrownBy(node::init)

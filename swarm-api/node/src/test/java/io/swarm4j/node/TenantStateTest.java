@@ -116,14 +116,13 @@ class TenantStateTest {
     List<Swarm> tenant = tenant("hooks");
     var calls =
         IntStream.range(0, 3)
-            .mapToObj(
-                i ->
-                    tenant
-                        .get(i)
-                        .services()
-                        .createAsync(TestNodes.idle("rival-" + i, 0))
-                        .handle((created, failure) -> String.valueOf(failure))
-                        .toCompletableFuture())
+            .mapToObj(i ->
+                tenant
+                    .get(i)
+                    .services()
+                    .createAsync(TestNodes.idle("rival-" + i, 0))
+                    .handle((created, failure) -> String.valueOf(failure))
+                    .toCompletableFuture())
             .toList();
 
     assertThat(calls.stream().map(CompletableFuture::join))

@@ -59,24 +59,23 @@ final class ThreeMembers implements AutoCloseable {
 
   /** Heals the cluster, and passes on the reason for each restart. */
   void heal(Consumer<String> restarts) {
-    eventually(
-        () -> {
-          for (int member = 0; member < nodes.length; member++) {
-            if (nodes[member] == null || nodes[member].failure().isPresent()) {
-              if (nodes[member] != null) {
-                nodes[member].failure().ifPresent(restarts);
-              }
-              stop(member);
-              start(member);
-            }
+    eventually(() -> {
+      for (int member = 0; member < nodes.length; member++) {
+        if (nodes[member] == null || nodes[member].failure().isPresent()) {
+          if (nodes[member] != null) {
+            nodes[member].failure().ifPresent(restarts);
           }
-          for (int member = 0; member < nodes.length; member++) {
-            assertThat(nodes[member].troubles()).isEmpty();
-            assertThat(voters(member))
-                .containsExactlyInAnyOrderElementsOf(
-                    Stream.of(nodes).map(node -> node.id().toString()).toList());
-          }
-        });
+          stop(member);
+          start(member);
+        }
+      }
+      for (int member = 0; member < nodes.length; member++) {
+        assertThat(nodes[member].troubles()).isEmpty();
+        assertThat(voters(member))
+            .containsExactlyInAnyOrderElementsOf(
+                Stream.of(nodes).map(node -> node.id().toString()).toList());
+      }
+    });
   }
 
   /** Repeats a step until it succeeds, and fails with its last error after the timeout. */
@@ -108,13 +107,12 @@ final class ThreeMembers implements AutoCloseable {
 
   /** Makes sure that another member leads. */
   void depose(int member) {
-    eventually(
-        () -> {
-          if (leader() == member) {
-            manager(member).giveUpLeadership();
-          }
-          assertThat(leader()).isNotEqualTo(member);
-        });
+    eventually(() -> {
+      if (leader() == member) {
+        manager(member).giveUpLeadership();
+      }
+      assertThat(leader()).isNotEqualTo(member);
+    });
   }
 
   private Records<String> records(int member) {
@@ -150,11 +148,10 @@ final class ThreeMembers implements AutoCloseable {
             .resolve("raft")
             .resolve(manager(member).group().groupId())
             .resolve("current");
-    eventually(
-        () -> {
-          snapshot();
-          assertThat(log).isDirectoryNotContaining("glob:**/log_[0-9]*");
-        });
+    eventually(() -> {
+      snapshot();
+      assertThat(log).isDirectoryNotContaining("glob:**/log_[0-9]*");
+    });
   }
 
   void assertLedgerOn(int member) {

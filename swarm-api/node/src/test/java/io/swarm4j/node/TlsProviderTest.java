@@ -183,23 +183,21 @@ class TlsProviderTest {
       // These events would make Bouncy Castle validate each RSA key in the JDK's trust store, which
       // takes longer than the rest of the test.
       SECURITY_EVENTS.setLevel(provider == null ? Level.FINE : Level.OFF);
-      SECURITY_EVENTS.setFilter(
-          event -> {
-            if (event.getMessage().contains("TLSHandshake")) {
-              Stream.of(event.getParameters())
-                  .map(String::valueOf)
-                  .filter(value -> value.startsWith("TLS_"))
-                  .forEach(suites::add);
-            }
-            return false;
-          });
+      SECURITY_EVENTS.setFilter(event -> {
+        if (event.getMessage().contains("TLSHandshake")) {
+          Stream.of(event.getParameters())
+              .map(String::valueOf)
+              .filter(value -> value.startsWith("TLS_"))
+              .forEach(suites::add);
+        }
+        return false;
+      });
       try (TestCluster cluster = new TestCluster(Path.of(args[0]), 3)) {
         List<SwarmNode> all = cluster.startAll();
-        all.forEach(
-            each ->
-                each.swarm()
-                    .services()
-                    .create(ServiceSpec.of("s" + all.indexOf(each), "idle").withReplicas(0)));
+        all.forEach(each ->
+            each.swarm()
+                .services()
+                .create(ServiceSpec.of("s" + all.indexOf(each), "idle").withReplicas(0)));
         int nodes = all.get(2).swarm().nodes().list().size();
         System.out.println(nodes + " nodes with " + TlsProvider.available());
         System.out.println("cipher suites " + suites);

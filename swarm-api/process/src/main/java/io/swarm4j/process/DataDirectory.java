@@ -206,13 +206,12 @@ final class DataDirectory implements AutoCloseable {
         leaders.add(left.pid());
       }
     }
-    tree.killAll(
-        process ->
-            members.contains(process.pid())
-                || leaders.contains(process.pid())
-                || leaders.contains(process.session())
-                || limits.contains(process.limit())
-                || isOurs(process, except));
+    tree.killAll(process ->
+        members.contains(process.pid())
+            || leaders.contains(process.pid())
+            || leaders.contains(process.session())
+            || limits.contains(process.limit())
+            || isOurs(process, except));
     groups.forEach(TaskCgroup::remove);
     for (Path folder : entries(memory, except)) {
       LocalFiles.deleteTree(folder);

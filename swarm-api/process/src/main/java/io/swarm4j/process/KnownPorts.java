@@ -255,10 +255,9 @@ final class KnownPorts {
                 context.task().attachments().stream()
                     .map(attachment -> attachment.network())
                     .toList());
-    found.forEach(
-        address ->
-            given.putIfAbsent(
-                new InetSocketAddress(address.toInetAddress(), 0), origin + " names " + host));
+    found.forEach(address ->
+        given.putIfAbsent(
+            new InetSocketAddress(address.toInetAddress(), 0), origin + " names " + host));
     return found;
   }
 

@@ -103,10 +103,8 @@ final class ProbeCommandCheck {
     return relative
         || ofImage.contains(name)
         || spec.mounts().stream()
-            .anyMatch(
-                mount ->
-                    !mount.target().equals(mount.source())
-                        && Path.of(name).startsWith(mount.target()))
+            .anyMatch(mount ->
+                !mount.target().equals(mount.source()) && Path.of(name).startsWith(mount.target()))
         || path.contains("{{")
         || spec.payloads().stream().map(PayloadReference::path).anyMatch(name::equals);
   }

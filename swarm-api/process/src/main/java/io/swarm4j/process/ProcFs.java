@@ -54,27 +54,25 @@ final class ProcFs {
    * @throws IOException if this JVM lacks a file descriptor, so that the list would be incomplete
    */
   static List<MarkedProcess> processes() throws IOException {
-    return all(
-        (pid, fields) ->
-            new MarkedProcess(
-                pid,
-                Long.parseLong(fields[PARENT]),
-                Long.parseLong(fields[SESSION]),
-                markIn(MarkedProcesses.readOrThrow(pid, "environ")),
-                residentSetLimitIn(MarkedProcesses.readOrThrow(pid, "limits")).split(" ", 2)[0]));
+    return all((pid, fields) ->
+        new MarkedProcess(
+            pid,
+            Long.parseLong(fields[PARENT]),
+            Long.parseLong(fields[SESSION]),
+            markIn(MarkedProcesses.readOrThrow(pid, "environ")),
+            residentSetLimitIn(MarkedProcesses.readOrThrow(pid, "limits")).split(" ", 2)[0]));
   }
 
   /** Returns the CPU time that each process has used, or an empty list if that is unknown. */
   static List<Accounted> accounts() {
     try {
-      return all(
-          (pid, fields) ->
-              new Accounted(
-                  pid,
-                  Long.parseLong(fields[PARENT]),
-                  Long.parseLong(fields[SESSION]),
-                  NANOS_PER_TICK
-                      * CPU_TICKS.stream().mapToLong(at -> Long.parseLong(fields[at])).sum()));
+      return all((pid, fields) ->
+          new Accounted(
+              pid,
+              Long.parseLong(fields[PARENT]),
+              Long.parseLong(fields[SESSION]),
+              NANOS_PER_TICK
+                  * CPU_TICKS.stream().mapToLong(at -> Long.parseLong(fields[at])).sum()));
     } catch (IOException unknown) {
       return List.of();
     }

@@ -143,14 +143,13 @@ final class ProcessContainer extends SteppedContainer implements TaskLease.Guard
       throw new TaskFailure(new Reason.Image(spec().image(), text), text);
     }
     image = found;
-    return work.call(
-        () -> {
-          folder.create(context.files(), spec().mounts());
-          extension = runtime.extend(context, folder);
-          extension.onProgress(progress);
-          image = found.withPorts(extension.ports(found.ports()));
-          return null;
-        });
+    return work.call(() -> {
+      folder.create(context.files(), spec().mounts());
+      extension = runtime.extend(context, folder);
+      extension.onProgress(progress);
+      image = found.withPorts(extension.ports(found.ports()));
+      return null;
+    });
   }
 
   @Override
@@ -285,14 +284,13 @@ final class ProcessContainer extends SteppedContainer implements TaskLease.Guard
   }
 
   private CompletableFuture<Void> pump(InputStream from, OutputStream to) {
-    return work.call(
-        () -> {
-          try (from;
-              to) {
-            from.transferTo(to);
-          }
-          return null;
-        });
+    return work.call(() -> {
+      try (from;
+          to) {
+        from.transferTo(to);
+      }
+      return null;
+    });
   }
 
   private void ended(Process leader, CompletableFuture<Void> output) {
@@ -353,41 +351,38 @@ final class ProcessContainer extends SteppedContainer implements TaskLease.Guard
 
   @Override
   protected void forceToEnd() {
-    ending(
-        leader -> {
-          try {
-            runtime.tree().kill(leader, mark);
-          } catch (IOException survivors) {
-            LOG.warn("task={} could not be killed: {}", context.name(), survivors.getMessage());
-          }
-        });
+    ending(leader -> {
+      try {
+        runtime.tree().kill(leader, mark);
+      } catch (IOException survivors) {
+        LOG.warn("task={} could not be killed: {}", context.name(), survivors.getMessage());
+      }
+    });
   }
 
   private void ending(Consumer<Process> step) {
     Process leader = process;
     if (leader != null) {
-      work.execute(
-          () -> {
-            sampleBeforeEnd();
-            step.accept(leader);
-          });
+      work.execute(() -> {
+        sampleBeforeEnd();
+        step.accept(leader);
+      });
     }
   }
 
   @Override
   protected CompletionStage<Void> doRemove() {
-    return work.call(
-        () -> {
-          extension.close();
-          log.close();
-          TaskCgroup group = cgroup;
-          if (group != null) {
-            group.remove();
-          }
-          folder.delete();
-          runtime.forget(this);
-          return null;
-        });
+    return work.call(() -> {
+      extension.close();
+      log.close();
+      TaskCgroup group = cgroup;
+      if (group != null) {
+        group.remove();
+      }
+      folder.delete();
+      runtime.forget(this);
+      return null;
+    });
   }
 
   @Override
@@ -558,28 +553,26 @@ final class ProcessContainer extends SteppedContainer implements TaskLease.Guard
 
   @Override
   public CompletionStage<Void> replaceFiles(List<TaskFile> files) {
-    return work.call(
-        () -> {
-          folder.replace(files);
-          return null;
-        });
+    return work.call(() -> {
+      folder.replace(files);
+      return null;
+    });
   }
 
   @Override
   public CompletionStage<Void> signal(String name) {
-    return work.call(
-        () -> {
-          Process leader = process;
-          if (leader != null && isRunning()) {
-            switch (ProcessTree.signalName(name)) {
-              case "STOP" -> runtime.tree().freeze(leader, mark);
-              case "CONT" -> runtime.tree().thaw(leader, mark);
-              case "KILL" -> runtime.tree().kill(leader, mark);
-              default -> runtime.tree().signal(leader, name);
-            }
-          }
-          return null;
-        });
+    return work.call(() -> {
+      Process leader = process;
+      if (leader != null && isRunning()) {
+        switch (ProcessTree.signalName(name)) {
+          case "STOP" -> runtime.tree().freeze(leader, mark);
+          case "CONT" -> runtime.tree().thaw(leader, mark);
+          case "KILL" -> runtime.tree().kill(leader, mark);
+          default -> runtime.tree().signal(leader, name);
+        }
+      }
+      return null;
+    });
   }
 
   private static TaskFailure refusal(String text) {

@@ -140,17 +140,16 @@ public final class ProcessRuntime implements Runtime {
 
   @Override
   public CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
-    return work.call(
-        () -> {
-          if (name.isEmpty() && scope != null) {
-            LocalFiles.deleteTree(data.volumes(scope));
-            return true;
-          }
-          if (scope == null && extension != null) {
-            extension.deleteVolume(name);
-          }
-          return new VolumeFolders(data.volumes(scope), work).delete(name);
-        });
+    return work.call(() -> {
+      if (name.isEmpty() && scope != null) {
+        LocalFiles.deleteTree(data.volumes(scope));
+        return true;
+      }
+      if (scope == null && extension != null) {
+        extension.deleteVolume(name);
+      }
+      return new VolumeFolders(data.volumes(scope), work).delete(name);
+    });
   }
 
   @Override
@@ -202,11 +201,10 @@ public final class ProcessRuntime implements Runtime {
    */
   @Override
   public CompletionStage<List<Container>> recover() {
-    return work.call(
-        () -> {
-          data.clear(tree, openTaskIds());
-          return List.<Container>of();
-        });
+    return work.call(() -> {
+      data.clear(tree, openTaskIds());
+      return List.<Container>of();
+    });
   }
 
   private Set<String> openTaskIds() {

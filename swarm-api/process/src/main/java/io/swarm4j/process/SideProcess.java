@@ -118,11 +118,10 @@ final class SideProcess {
   }
 
   private CompletableFuture<Void> copy(InputStream from, OutputStream to) {
-    return work.call(
-        () -> {
-          transfer(from, to);
-          return null;
-        });
+    return work.call(() -> {
+      transfer(from, to);
+      return null;
+    });
   }
 
   private static void feed(InputStream from, OutputStream to) {

@@ -123,11 +123,10 @@ final class TaskLauncher {
     extension.prepare(all);
     placeholders.putAll(all);
     placeholders.compute("PORT", (name, any) -> port);
-    all.replaceAll(
-        (name, value) ->
-            value.equals(context.env().getOrDefault(name, image.env().get(name)))
-                ? mapped("its variable " + name, name, value, false)
-                : value);
+    all.replaceAll((name, value) ->
+        value.equals(context.env().getOrDefault(name, image.env().get(name)))
+            ? mapped("its variable " + name, name, value, false)
+            : value);
     return all;
   }
 
@@ -157,10 +156,8 @@ final class TaskLauncher {
             && (beside || !extension.hasOwnNetwork());
     MountedTexts texts = beside ? auxiliaryTexts : ownTexts;
     return IntStream.range(0, words.size())
-        .mapToObj(
-            i ->
-                mapped(
-                    origin(words, i, beside), i == 0 ? "" : words.get(i - 1), words.get(i), beside))
+        .mapToObj(i ->
+            mapped(origin(words, i, beside), i == 0 ? "" : words.get(i - 1), words.get(i), beside))
         .map(word -> copies ? texts.withCopies(word) : word)
         .toList();
   }
@@ -321,9 +318,8 @@ final class TaskLauncher {
       builder.environment().putIfAbsent("TERM", "xterm");
     }
     spec.env()
-        .forEach(
-            (name, value) ->
-                set(builder, name, mapped("the exec variable " + name, name, value, true)));
+        .forEach((name, value) ->
+            set(builder, name, mapped("the exec variable " + name, name, value, true)));
     if (spec.workingDir() != null) {
       builder.directory(workingDir().resolve(spec.workingDir()).toFile());
     }

@@ -39,11 +39,10 @@ class DevicesTest {
     try (Swarm swarm =
         Swarm.builder()
             .network(false)
-            .runtime(
-                (node, time, loop) ->
-                    ProcessRuntime.builder(time, dir)
-                        .description(NodeDescription.UNKNOWN.withResources(devices))
-                        .build())
+            .runtime((node, time, loop) ->
+                ProcessRuntime.builder(time, dir)
+                    .description(NodeDescription.UNKNOWN.withResources(devices))
+                    .build())
             .start()) {
       swarm.services().create(reader());
       assertThat(swarm.services().await("reader", Duration.ofSeconds(30)).isConverged()).isTrue();

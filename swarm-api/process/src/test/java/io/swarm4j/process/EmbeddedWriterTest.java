@@ -122,9 +122,8 @@ class EmbeddedWriterTest {
               .workers(1)
               .network(false)
               .dataDirectory(Path.of(share, "swarm"))
-              .runtime(
-                  (node, time, loop) ->
-                      ProcessRuntime.builder(time, Path.of(share, node.name())).build());
+              .runtime((node, time, loop) ->
+                  ProcessRuntime.builder(time, Path.of(share, node.name())).build());
       if (Boolean.getBoolean("failover")) {
         builder.cluster(ClusterSpec.DEFAULT.withFailover(Duration.ofSeconds(5)));
       }

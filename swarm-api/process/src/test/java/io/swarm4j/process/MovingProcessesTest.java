@@ -71,9 +71,8 @@ class MovingProcessesTest {
             .workers(workers)
             .network(false)
             .cluster(ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofMillis(300)))
-            .runtime(
-                (node, time, loop) ->
-                    new Pulling(ProcessRuntime.builder(time, dir.resolve(node.name())).build()))
+            .runtime((node, time, loop) ->
+                new Pulling(ProcessRuntime.builder(time, dir.resolve(node.name())).build()))
             .start();
     swarm.nodes().availability("m1", Availability.DRAIN);
   }

@@ -196,11 +196,10 @@ class ProcessRuntimeTest {
       assertThatThrownBy(() -> start(given)).hasMessageContaining("cannot be assigned to uid 12");
     }
 
-    assertThatThrownBy(
-            () ->
-                start(
-                    TestTask.of(spec)
-                        .secret(new FileTarget("pass", "alice", "0", 0440), Payload.of("x"))))
+    assertThatThrownBy(() ->
+            start(
+                TestTask.of(spec)
+                    .secret(new FileTarget("pass", "alice", "0", 0440), Payload.of("x"))))
         .hasMessageContaining(
             "cannot be assigned to uid alice: changing the owner requires a numeric id");
   }

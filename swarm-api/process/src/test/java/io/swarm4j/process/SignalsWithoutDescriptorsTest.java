@@ -83,15 +83,14 @@ class SignalsWithoutDescriptorsTest {
             time, MonotonicTime.now(time)); // Loading these classes needs a descriptor.
         ProcessTree tree = new ProcessTree(time);
         FutureTask<Boolean> ending =
-            new FutureTask<>(
-                () -> {
-                  switch (step) {
-                    case "stop" -> tree.signal(leader, "TERM");
-                    case "kill" -> tree.kill(leader, mark);
-                    default -> tree.killRemains(leader.pid(), mark);
-                  }
-                  return true;
-                });
+            new FutureTask<>(() -> {
+              switch (step) {
+                case "stop" -> tree.signal(leader, "TERM");
+                case "kill" -> tree.kill(leader, mark);
+                default -> tree.killRemains(leader.pid(), mark);
+              }
+              return true;
+            });
         DescriptorShortage.run(new Thread(ending), free);
         ending.get();
         return (leader.waitFor(10, TimeUnit.SECONDS)

@@ -41,23 +41,22 @@ final class LocalPorts {
   static List<String> problems(
       Map<String, InetSocketAddress> wanted, Collection<InetSocketAddress> freed) {
     List<String> problems = new ArrayList<>();
-    wanted.forEach(
-        (purpose, address) -> {
-          boolean isFreed = freed.stream().anyMatch(other -> overlap(address, other));
-          String why =
-              wanted.values().stream().filter(other -> overlap(address, other)).count() > 1
-                  ? "the node needs that port twice"
-                  : bindFailure(isFreed ? new InetSocketAddress(address.getAddress(), 0) : address);
-          if (why != null) {
-            problems.add(
-                purpose
-                    + " cannot listen on "
-                    + AddressTexts.of(address.getHostString(), address.getPort())
-                    + " ("
-                    + why
-                    + "); free the port, or choose another address");
-          }
-        });
+    wanted.forEach((purpose, address) -> {
+      boolean isFreed = freed.stream().anyMatch(other -> overlap(address, other));
+      String why =
+          wanted.values().stream().filter(other -> overlap(address, other)).count() > 1
+              ? "the node needs that port twice"
+              : bindFailure(isFreed ? new InetSocketAddress(address.getAddress(), 0) : address);
+      if (why != null) {
+        problems.add(
+            purpose
+                + " cannot listen on "
+                + AddressTexts.of(address.getHostString(), address.getPort())
+                + " ("
+                + why
+                + "); free the port, or choose another address");
+      }
+    });
     return problems;
   }
 

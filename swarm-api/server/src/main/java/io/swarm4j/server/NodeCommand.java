@@ -316,17 +316,16 @@ public class NodeCommand implements Callable<Integer> {
       requirePortsDuringRestart();
     }
     TemporaryFolder.sweep(runtime.engine(images));
-    run(
-        (node, signal) -> {
-          runtime.warning(images).ifPresent(out::println);
-          if (!Systemd.writesToJournal()) {
-            out.println("Ctrl-C stops this node; it remains a member.");
-          }
-          Systemd.notifyReady(out);
-          signal.await();
-          drain(node);
-          runtime.keepLogsForNextStart();
-        });
+    run((node, signal) -> {
+      runtime.warning(images).ifPresent(out::println);
+      if (!Systemd.writesToJournal()) {
+        out.println("Ctrl-C stops this node; it remains a member.");
+      }
+      Systemd.notifyReady(out);
+      signal.await();
+      drain(node);
+      runtime.keepLogsForNextStart();
+    });
     return process == null ? 0 : process.exitStatus();
   }
 

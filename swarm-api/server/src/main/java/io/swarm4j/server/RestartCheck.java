@@ -114,10 +114,9 @@ final class RestartCheck {
   static String planeOfWorker(String data) {
     return membership(data)
         .filter(memory -> memory.raft().isEmpty())
-        .map(
-            memory ->
-                (memory.address().isEmpty() ? DataPlaneKind.KERNEL : DataPlaneKind.USER_SPACE)
-                    .toString())
+        .map(memory ->
+            (memory.address().isEmpty() ? DataPlaneKind.KERNEL : DataPlaneKind.USER_SPACE)
+                .toString())
         .orElse("");
   }
 

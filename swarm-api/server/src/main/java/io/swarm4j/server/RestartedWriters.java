@@ -44,23 +44,21 @@ final class RestartedWriters {
     List<Node> managers = view.nodes().stream().filter(node -> node.manager() != null).toList();
     long others =
         managers.stream()
-            .filter(
-                node ->
-                    !node.id().equals(self.id())
-                        && node.manager() != null
-                        && node.manager().reachable())
+            .filter(node ->
+                !node.id().equals(self.id())
+                    && node.manager() != null
+                    && node.manager().reachable())
             .count();
     return self.role() == Node.NodeRole.MANAGER && others <= managers.size() / 2;
   }
 
   private static String names(View view, Predicate<Task> where) {
     return view.tasks().stream()
-        .filter(
-            task ->
-                task.holdsNode()
-                    && task.state().isAfter(TaskState.READY)
-                    && where.test(task)
-                    && view.specOf(task).isFenced())
+        .filter(task ->
+            task.holdsNode()
+                && task.state().isAfter(TaskState.READY)
+                && where.test(task)
+                && view.specOf(task).isFenced())
         .map(view::qualifiedNameOf)
         .distinct()
         .sorted()

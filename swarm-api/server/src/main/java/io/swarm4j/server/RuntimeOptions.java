@@ -184,13 +184,12 @@ final class RuntimeOptions {
       builder.runtime(
           (options, time, loop) -> ProcessRuntime.builder(time, data.resolve("runtime")).build());
     } else if (engine != null) {
-      builder.runtime(
-          (options, time, loop) ->
-              withCommonOptions(DockerRuntime.builder(time, owner(data)), data)
-                  .engine(engine)
-                  .networking(ContainerNetworking.bridge())
-                  .swarmSocket(socket)
-                  .build());
+      builder.runtime((options, time, loop) ->
+          withCommonOptions(DockerRuntime.builder(time, owner(data)), data)
+              .engine(engine)
+              .networking(ContainerNetworking.bridge())
+              .swarmSocket(socket)
+              .build());
     }
   }
 

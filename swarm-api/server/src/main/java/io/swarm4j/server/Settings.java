@@ -120,16 +120,15 @@ final class Settings implements IParameterPreprocessor {
     }
     warnOfVariables(spec, known.keySet());
     Map<OptionSpec, Setting> variables = new LinkedHashMap<>();
-    known.forEach(
-        (name, option) -> {
-          String variable = variable(name);
-          String value = environment.get(variable);
-          // An empty variable counts as unset, because many tools omit a value that way.
-          if (value != null && !value.isBlank()) {
-            Setting setting = new Setting(option, value.strip(), "the variable " + variable);
-            add(setting, variables, faults);
-          }
-        });
+    known.forEach((name, option) -> {
+      String variable = variable(name);
+      String value = environment.get(variable);
+      // An empty variable counts as unset, because many tools omit a value that way.
+      if (value != null && !value.isBlank()) {
+        Setting setting = new Setting(option, value.strip(), "the variable " + variable);
+        add(setting, variables, faults);
+      }
+    });
     variables.values().stream()
         .filter(Setting::isOn)
         .flatMap(setting -> alternatives(setting.option()).stream())
@@ -252,13 +251,12 @@ final class Settings implements IParameterPreprocessor {
     for (String name : new TreeSet<>(environment.keySet())) {
       if (name.matches("SWARM(4J)?_.*") && !read.contains(name) && !name.equals("SWARM4J_HOME")) {
         NameSuggestions.setting(name.substring(name.indexOf('_')), known)
-            .map(
-                meant ->
-                    "warning: the variable "
-                        + name
-                        + " has no effect; did you mean "
-                        + variable(meant)
-                        + "?")
+            .map(meant ->
+                "warning: the variable "
+                    + name
+                    + " has no effect; did you mean "
+                    + variable(meant)
+                    + "?")
             .ifPresent(spec.commandLine().getErr()::println);
       }
     }

@@ -71,11 +71,9 @@ public record StackLaunch(
             // every node's address is localhost too, which should be printed only once.
             new LinkedHashSet<>(List.of(LOCALHOST));
         hosts.addAll(swarm.nodeAddresses().values());
-        hosts.removeIf(
-            host ->
-                problems.stream()
-                    .anyMatch(
-                        p -> p.address().equals(new InetSocketAddress(host, port.published()))));
+        hosts.removeIf(host ->
+            problems.stream()
+                .anyMatch(p -> p.address().equals(new InetSocketAddress(host, port.published()))));
         out.printf(
             Locale.ROOT, "%s is open on port %d of %s%n", service.name(), port.published(), hosts);
         for (String page : hosts.isEmpty() ? List.<String>of() : pages) {

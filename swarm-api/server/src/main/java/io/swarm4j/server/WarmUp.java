@@ -134,13 +134,12 @@ final class WarmUp {
     CommandLine line = NodeCommand.line(JvmImages.NONE, Map.of());
     line.parseArgs(Settings.FILE_OPTION, file.toString());
     line.<NodeCommand>getCommand()
-        .run(
-            (node, signal) -> {
-              awaitReady(node);
-              NodeSocket.ask(socket(name), "GET", "/readyz");
-              NodeSocket.ask(socket(name), "GET", "/metrics");
-              work.accept(node, signal);
-            });
+        .run((node, signal) -> {
+          awaitReady(node);
+          NodeSocket.ask(socket(name), "GET", "/readyz");
+          NodeSocket.ask(socket(name), "GET", "/metrics");
+          work.accept(node, signal);
+        });
   }
 
   private Path socket(String node) {

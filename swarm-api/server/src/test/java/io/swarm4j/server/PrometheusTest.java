@@ -135,17 +135,17 @@ class PrometheusTest {
         String.format(
             Locale.ROOT,
             """
-        global: {scrape_interval: 200ms, scrape_timeout: 200ms}
-        scrape_configs:
-          - job_name: nodes
-            static_configs: [{targets: ['127.0.0.1:%1$d']}]
-          - job_name: tasks
-            dockerswarm_sd_configs: [{host: 'unix://%2$s', role: tasks, refresh_interval: 1s}]
-            relabel_configs:
-              - {source_labels: [__meta_dockerswarm_service_name], target_label: service}
-              - {source_labels: [__meta_dockerswarm_task_id], target_label: task}
-              - {target_label: __address__, replacement: '127.0.0.1:%1$d'}
-        """,
+            global: {scrape_interval: 200ms, scrape_timeout: 200ms}
+            scrape_configs:
+              - job_name: nodes
+                static_configs: [{targets: ['127.0.0.1:%1$d']}]
+              - job_name: tasks
+                dockerswarm_sd_configs: [{host: 'unix://%2$s', role: tasks, refresh_interval: 1s}]
+                relabel_configs:
+                  - {source_labels: [__meta_dockerswarm_service_name], target_label: service}
+                  - {source_labels: [__meta_dockerswarm_task_id], target_label: task}
+                  - {target_label: __address__, replacement: '127.0.0.1:%1$d'}
+            """,
             monitor.address().getPort(),
             socket));
 

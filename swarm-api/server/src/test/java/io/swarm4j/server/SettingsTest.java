@@ -124,11 +124,10 @@ class SettingsTest {
     line.parseArgs("--config", file.toString());
 
     line.<NodeCommand>getCommand()
-        .run(
-            (node, signal) -> {
-              node.whenMember().toCompletableFuture().get(1, TimeUnit.MINUTES);
-              assertThat(node.address()).isEqualTo(address);
-            });
+        .run((node, signal) -> {
+          node.whenMember().toCompletableFuture().get(1, TimeUnit.MINUTES);
+          assertThat(node.address()).isEqualTo(address);
+        });
   }
 
   @Test
@@ -150,11 +149,10 @@ class SettingsTest {
     line.parseArgs("--config", file.toString());
 
     line.<NodeCommand>getCommand()
-        .run(
-            (node, signal) -> {
-              TestCluster.await(() -> node.troubles().toString().contains(id), node::troubles);
-              assertThat(node.whenMember().toCompletableFuture()).isNotDone();
-            });
+        .run((node, signal) -> {
+          TestCluster.await(() -> node.troubles().toString().contains(id), node::troubles);
+          assertThat(node.whenMember().toCompletableFuture()).isNotDone();
+        });
   }
 
   private static Path data(Path file) {
@@ -339,10 +337,9 @@ class SettingsTest {
         .hasMessageContaining("node.conf:1: ")
         .message()
         .doesNotContain("3f2b8c1e", "9a7d", "0d1e2f3a4b5c")
-        .matches(
-            text ->
-                line.matches("(join|cluster-id|listen).*|SECRET=?")
-                    || text.endsWith("mean 'cluster-secret = ...'?"));
+        .matches(text ->
+            line.matches("(join|cluster-id|listen).*|SECRET=?")
+                || text.endsWith("mean 'cluster-secret = ...'?"));
   }
 
   @Test

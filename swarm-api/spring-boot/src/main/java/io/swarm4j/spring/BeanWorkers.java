@@ -234,13 +234,12 @@ final class BeanWorkers
       WorkerWarnings.checkStartOrder(beans, automatic, this);
     } else if (settings.awaitReady()) {
       LOG.info("the workers {} wait for the ApplicationReadyEvent", automatic);
-      context.addApplicationListener(
-          event -> {
-            if (event instanceof ApplicationReadyEvent ready
-                && ready.getApplicationContext() == context) {
-              gate.open();
-            }
-          });
+      context.addApplicationListener(event -> {
+        if (event instanceof ApplicationReadyEvent ready
+            && ready.getApplicationContext() == context) {
+          gate.open();
+        }
+      });
       return;
     }
     gate.open();

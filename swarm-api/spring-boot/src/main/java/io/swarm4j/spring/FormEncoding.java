@@ -14,11 +14,10 @@ final class FormEncoding {
 
   static String encode(Map<String, String> values) {
     return values.entrySet().stream()
-        .map(
-            each ->
-                URLEncoder.encode(each.getKey(), UTF_8)
-                    + "="
-                    + URLEncoder.encode(each.getValue(), UTF_8))
+        .map(each ->
+            URLEncoder.encode(each.getKey(), UTF_8)
+                + "="
+                + URLEncoder.encode(each.getValue(), UTF_8))
         .collect(Collectors.joining("&"));
   }
 

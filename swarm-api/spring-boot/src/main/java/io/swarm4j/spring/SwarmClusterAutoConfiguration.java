@@ -248,9 +248,8 @@ class SwarmClusterAutoConfiguration {
     return new InvalidSpecException(
         refused.faults().stream()
             .map(fault -> name.equals("id") ? hidden(fault) : fault)
-            .map(
-                fault ->
-                    new Fault(fault.code(), property(name, fault), fault.value(), fault.accepted()))
+            .map(fault ->
+                new Fault(fault.code(), property(name, fault), fault.value(), fault.accepted()))
             .toList());
   }
 

@@ -35,19 +35,18 @@ class UpgradeEndpoint {
   @WriteOperation
   public WebEndpointResponse<Map<String, Object>> finish(
       @org.springframework.lang.Nullable Integer featureLevel) {
-    return EndpointResponses.respond(
-        () -> {
-          if (featureLevel == null || featureLevel != FeatureLevel.LATEST) {
-            throw new IllegalArgumentException(
-                "the field featureLevel is "
-                    + (featureLevel == null ? "missing" : featureLevel)
-                    + "; to finish the upgrade to this member's version, send {\"featureLevel\": "
-                    + FeatureLevel.LATEST
-                    + "}");
-          }
-          swarm.get().finishUpgrade();
-          return status();
-        });
+    return EndpointResponses.respond(() -> {
+      if (featureLevel == null || featureLevel != FeatureLevel.LATEST) {
+        throw new IllegalArgumentException(
+            "the field featureLevel is "
+                + (featureLevel == null ? "missing" : featureLevel)
+                + "; to finish the upgrade to this member's version, send {\"featureLevel\": "
+                + FeatureLevel.LATEST
+                + "}");
+      }
+      swarm.get().finishUpgrade();
+      return status();
+    });
   }
 
   private Map<String, Object> status() {

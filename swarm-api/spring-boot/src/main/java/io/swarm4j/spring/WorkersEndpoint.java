@@ -43,13 +43,12 @@ class WorkersEndpoint {
 
   @ReadOperation
   public WebEndpointResponse<Map<String, Object>> list(SecurityContext user) {
-    return respond(
-        () ->
-            Map.of(
-                "workers",
-                swarm.get().workers().list().stream().map(json(user)::of).toList(),
-                "queues",
-                swarm.get().jobs().queues().stream().map(json(user)::of).toList()));
+    return respond(() ->
+        Map.of(
+            "workers",
+            swarm.get().workers().list().stream().map(json(user)::of).toList(),
+            "queues",
+            swarm.get().jobs().queues().stream().map(json(user)::of).toList()));
   }
 
   /**
@@ -68,29 +67,27 @@ class WorkersEndpoint {
       return respond(() -> json(user).of(swarm.get().workers().get(swarmWorker)));
     }
     int size = Objects.requireNonNullElse(limit, PAGE);
-    return respond(
-        () ->
-            json(user)
-                .page(
-                    swarm
-                        .get()
-                        .jobs()
-                        .requests(
-                            swarmWorker,
-                            requests.equalsIgnoreCase("all") ? null : stateNamed(requests),
-                            after,
-                            size),
-                    size));
+    return respond(() ->
+        json(user)
+            .page(
+                swarm
+                    .get()
+                    .jobs()
+                    .requests(
+                        swarmWorker,
+                        requests.equalsIgnoreCase("all") ? null : stateNamed(requests),
+                        after,
+                        size),
+                size));
   }
 
   private static JobRequest.State stateNamed(String name) {
     return Stream.of(JobRequest.State.values())
         .filter(state -> state.name().equalsIgnoreCase(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "there is no state '" + name + "'; use all, running, waiting or failed"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "there is no state '" + name + "'; use all, running, waiting or failed"));
   }
 
   // Spring Boot 3 recognizes optional parameters only by Spring's own annotation.
@@ -104,50 +101,48 @@ class WorkersEndpoint {
       @org.springframework.lang.Nullable String parameters,
       @org.springframework.lang.Nullable String request) {
     WorkerJson json = json(user);
-    return respond(
-        () -> {
-          WorkerOperations all = swarm.get().workers();
-          return switch (action) {
-            case "pause" -> {
-              all.pause(swarmWorker);
-              yield json.of(all.get(swarmWorker));
-            }
-            case "resume" -> {
-              if (Objects.requireNonNullElse(makeUp, false)) {
-                all.resumeAndMakeUp(swarmWorker);
-              } else {
-                all.resume(swarmWorker);
-              }
-              yield json.of(all.get(swarmWorker));
-            }
-            case "start" ->
-                json.of(
-                    all.start(
-                        swarmWorker,
-                        FormEncoding.decode(Objects.requireNonNullElse(parameters, ""))));
-            case "cancel" -> json.of(all.cancel(swarmWorker, required(run)));
-            case "retry" -> {
-              if (request == null || run != null) {
-                yield json.of(all.retry(swarmWorker, required(run)));
-              }
-              swarm.get().jobs().retryRequest(swarmWorker, request);
-              yield Map.of("retried", request);
-            }
-            case "discard" -> {
-              if (request == null) {
-                throw new IllegalArgumentException(
-                    "the id of the request is missing; send it in the field request");
-              }
-              swarm.get().jobs().discardRequest(swarmWorker, request);
-              yield Map.of("discarded", request);
-            }
-            default ->
-                throw new NotFoundException(
-                    "there is no action '"
-                        + action
-                        + "'; use pause, resume, start, cancel, retry or discard");
-          };
-        });
+    return respond(() -> {
+      WorkerOperations all = swarm.get().workers();
+      return switch (action) {
+        case "pause" -> {
+          all.pause(swarmWorker);
+          yield json.of(all.get(swarmWorker));
+        }
+        case "resume" -> {
+          if (Objects.requireNonNullElse(makeUp, false)) {
+            all.resumeAndMakeUp(swarmWorker);
+          } else {
+            all.resume(swarmWorker);
+          }
+          yield json.of(all.get(swarmWorker));
+        }
+        case "start" ->
+            json.of(
+                all.start(
+                    swarmWorker, FormEncoding.decode(Objects.requireNonNullElse(parameters, ""))));
+        case "cancel" -> json.of(all.cancel(swarmWorker, required(run)));
+        case "retry" -> {
+          if (request == null || run != null) {
+            yield json.of(all.retry(swarmWorker, required(run)));
+          }
+          swarm.get().jobs().retryRequest(swarmWorker, request);
+          yield Map.of("retried", request);
+        }
+        case "discard" -> {
+          if (request == null) {
+            throw new IllegalArgumentException(
+                "the id of the request is missing; send it in the field request");
+          }
+          swarm.get().jobs().discardRequest(swarmWorker, request);
+          yield Map.of("discarded", request);
+        }
+        default ->
+            throw new NotFoundException(
+                "there is no action '"
+                    + action
+                    + "'; use pause, resume, start, cancel, retry or discard");
+      };
+    });
   }
 
   private WorkerJson json(SecurityContext user) {

@@ -63,11 +63,10 @@ class ApplicationLifetimeTest {
 
   private boolean isKeptAlive() {
     return Thread.getAllStackTraces().keySet().stream()
-        .anyMatch(
-            thread ->
-                !thread.isDaemon()
-                    && thread.getName().startsWith("swarm-")
-                    && !earlierThreads.contains(thread));
+        .anyMatch(thread ->
+            !thread.isDaemon()
+                && thread.getName().startsWith("swarm-")
+                && !earlierThreads.contains(thread));
   }
 
   static class WithoutWorkers {
@@ -158,12 +157,11 @@ class ApplicationLifetimeTest {
   @Test
   void anApplicationWhoseStartFailsLateCanExit() {
     AnnotationConfigApplicationContext context = context(WithSingleton.class, false, root);
-    context.addApplicationListener(
-        event -> {
-          if (event instanceof ContextRefreshedEvent) {
-            throw new IllegalStateException("the port is in use");
-          }
-        });
+    context.addApplicationListener(event -> {
+      if (event instanceof ContextRefreshedEvent) {
+        throw new IllegalStateException("the port is in use");
+      }
+    });
 
     assertThatThrownBy(context::refresh).hasMessage("the port is in use");
     assertThat(isKeptAlive()).isFalse();

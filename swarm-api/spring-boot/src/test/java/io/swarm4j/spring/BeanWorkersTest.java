@@ -324,14 +324,13 @@ class BeanWorkersTest {
   void workersEndBeforeTheirBeanIsDestroyedIfTheStartFailsLate() {
     AnnotationConfigApplicationContext context = context(Shop.class);
     CompletableFuture<Shop> shop = new CompletableFuture<>();
-    context.addApplicationListener(
-        event -> {
-          if (event instanceof ContextRefreshedEvent) {
-            shop.complete(context.getBean(Shop.class));
-            assertThatCode(shop.join().billed::take).doesNotThrowAnyException();
-            throw new IllegalStateException("the port is in use");
-          }
-        });
+    context.addApplicationListener(event -> {
+      if (event instanceof ContextRefreshedEvent) {
+        shop.complete(context.getBean(Shop.class));
+        assertThatCode(shop.join().billed::take).doesNotThrowAnyException();
+        throw new IllegalStateException("the port is in use");
+      }
+    });
 
     assertThatThrownBy(context::refresh).hasMessage("the port is in use");
     assertThat(shop.join().billed).containsExactly("ends", "destroyed");

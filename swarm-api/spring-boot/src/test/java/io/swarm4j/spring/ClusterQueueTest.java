@@ -79,12 +79,11 @@ class ClusterQueueTest {
         default -> {
           int from = Integer.parseInt(command);
           IntStream.range(from, from + BATCH)
-              .mapToObj(
-                  number ->
-                      swarm
-                          .jobs()
-                          .enqueueAsync("mail", Map.of("number", "" + number))
-                          .toCompletableFuture())
+              .mapToObj(number ->
+                  swarm
+                      .jobs()
+                      .enqueueAsync("mail", Map.of("number", "" + number))
+                      .toCompletableFuture())
               .toList()
               .forEach(CompletableFuture::join);
           yield swarm.jobs().queues().size();

@@ -162,13 +162,12 @@ class SwarmClusterAutoConfigurationTest {
         "swarm4j.workers=2|swarm4j.workers"
       })
   void aWrongPropertyFailsTheStartAndIsNamed(String wrong, String message) {
-    assertThatThrownBy(
-            () ->
-                start(
-                    "swarm4j.cluster.members=127.0.0.1:1",
-                    "swarm4j.cluster.secret=" + SECRET,
-                    "swarm4j.data-directory=" + root,
-                    wrong))
+    assertThatThrownBy(() ->
+            start(
+                "swarm4j.cluster.members=127.0.0.1:1",
+                "swarm4j.cluster.secret=" + SECRET,
+                "swarm4j.data-directory=" + root,
+                wrong))
         .rootCause()
         .hasMessageContaining(message)
         .hasMessageNotContaining(SECRET)
@@ -234,13 +233,12 @@ class SwarmClusterAutoConfigurationTest {
   @ParameterizedTest
   @ValueSource(strings = {"docker", "detach"})
   void aMemberRefusesThePropertiesForContainersOnOneMachine(String name) {
-    assertThatThrownBy(
-            () ->
-                start(
-                    "swarm4j." + name + "=true",
-                    "swarm4j.cluster.members=127.0.0.1:1",
-                    "swarm4j.cluster.secret=a secret that is long enough for a test",
-                    "swarm4j.data-directory=" + root))
+    assertThatThrownBy(() ->
+            start(
+                "swarm4j." + name + "=true",
+                "swarm4j.cluster.members=127.0.0.1:1",
+                "swarm4j.cluster.secret=a secret that is long enough for a test",
+                "swarm4j.data-directory=" + root))
         .rootCause()
         .hasMessageContainingAll(name, "no value");
   }

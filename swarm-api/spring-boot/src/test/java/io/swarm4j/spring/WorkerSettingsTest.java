@@ -167,12 +167,11 @@ class WorkerSettingsTest {
     @Singleton
     void outbox(Lease lease) throws InterruptedException {
       var timer =
-          Executors.newSingleThreadScheduledExecutor(
-              work -> {
-                Thread thread = new Thread(work, "outbox-poller");
-                thread.setDaemon(true);
-                return thread;
-              });
+          Executors.newSingleThreadScheduledExecutor(work -> {
+            Thread thread = new Thread(work, "outbox-poller");
+            thread.setDaemon(true);
+            return thread;
+          });
       var unused = timer.schedule(() -> {}, 1, TimeUnit.DAYS);
       poller.complete(timer);
       lease.awaitEnd();

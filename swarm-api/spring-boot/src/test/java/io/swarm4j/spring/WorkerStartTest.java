@@ -143,12 +143,8 @@ class WorkerStartTest {
               line -> assertThat(line).contains(".id", "cannot read the text of OrderId back"),
               line -> assertThat(line).contains(".stamp", "time zone"),
               line -> assertThat(line).contains(".ship", "argument 'orders'"));
-      assertThatThrownBy(
-              () ->
-                  context
-                      .getBean(Swarm.class)
-                      .jobs()
-                      .call("orders", Map.of(), Duration.ofMinutes(1)))
+      assertThatThrownBy(() ->
+              context.getBean(Swarm.class).jobs().call("orders", Map.of(), Duration.ofMinutes(1)))
           .hasMessageContaining("the method has done its work");
 
       Swarm swarm = context.getBean(Swarm.class);

@@ -225,11 +225,10 @@ public final class LeaseGuard {
       // A host process may have dropped its marks already, but is still a child of this JVM.
       main =
           ProcessHandle.of(pid)
-              .filter(
-                  found ->
-                      task.includes(pid)
-                          || (task.hasRelatives()
-                              && found.parent().equals(Optional.of(ProcessHandle.current()))))
+              .filter(found ->
+                  task.includes(pid)
+                      || (task.hasRelatives()
+                          && found.parent().equals(Optional.of(ProcessHandle.current()))))
               .orElse(null);
       birth = main == null ? "0" : MarkedProcesses.birth(pid);
       mainPid = pid;

@@ -16,12 +16,11 @@ final class ExitSignal extends Error implements Unwinding {
   static ExitSignal forCurrentThread(int code) {
     Thread current = Thread.currentThread();
     if (current.getUncaughtExceptionHandler() instanceof ThreadGroup group) {
-      current.setUncaughtExceptionHandler(
-          (thread, failure) -> {
-            if (!(failure instanceof ExitSignal)) {
-              group.uncaughtException(thread, failure);
-            }
-          });
+      current.setUncaughtExceptionHandler((thread, failure) -> {
+        if (!(failure instanceof ExitSignal)) {
+          group.uncaughtException(thread, failure);
+        }
+      });
     }
     return new ExitSignal(code);
   }

@@ -201,17 +201,16 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder, O
     live = started;
     CompletableFuture<@Nullable Void> serving = started.start(code);
     Timer patience = loop().schedule(LISTEN_LIMIT, () -> serving.complete(null));
-    return serving.thenApply(
-        done -> {
-          patience.cancel();
-          ports.addAll(started.ports());
-          return new ContainerStatus(
-              task().toString(),
-              ProcessHandle.current().pid(),
-              null,
-              List.copyOf(ports),
-              TaskAddresses.routed(context));
-        });
+    return serving.thenApply(done -> {
+      patience.cancel();
+      ports.addAll(started.ports());
+      return new ContainerStatus(
+          task().toString(),
+          ProcessHandle.current().pid(),
+          null,
+          List.copyOf(ports),
+          TaskAddresses.routed(context));
+    });
   }
 
   /**
@@ -283,11 +282,10 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder, O
   private void lingers(String why) {
     onLinger.accept(why);
     loop()
-        .execute(
-            () -> {
-              lingers = true;
-              abandonIfLingering();
-            });
+        .execute(() -> {
+          lingers = true;
+          abandonIfLingering();
+        });
   }
 
   /**
@@ -296,11 +294,10 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder, O
    */
   void abandon() {
     loop()
-        .execute(
-            () -> {
-              abandoned = true;
-              abandonIfLingering();
-            });
+        .execute(() -> {
+          abandoned = true;
+          abandonIfLingering();
+        });
   }
 
   private void abandonIfLingering() {
@@ -498,18 +495,17 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder, O
     CompletableFuture<Integer> code = new CompletableFuture<>();
     AtomicBoolean killed = new AtomicBoolean();
     Thread thread =
-        task.spawn(
-            () -> {
-              int result;
-              try {
-                result = shell(new CommandTask(task, spec), own).run(spec.command());
-              } catch (ExitSignal asked) {
-                result = 0;
-              } catch (Throwable failure) {
-                result = 1;
-              }
-              code.complete(killed.get() ? KILLED : result);
-            });
+        task.spawn(() -> {
+          int result;
+          try {
+            result = shell(new CommandTask(task, spec), own).run(spec.command());
+          } catch (ExitSignal asked) {
+            result = 0;
+          } catch (Throwable failure) {
+            result = 1;
+          }
+          code.complete(killed.get() ? KILLED : result);
+        });
     Runnable end =
         () -> {
           if (!code.isDone() && killed.compareAndSet(false, true)) {
@@ -579,10 +575,8 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder, O
       return CompletableFuture.failedFuture(refusal("task " + context.name() + " does not run"));
     }
     boolean known = task.ports().contains(port) || declaredPorts(prepared()).contains(port);
-    return work.call(
-        () ->
-            TaskConnection.openShared(
-                TaskAddresses.own(context, port), port, known, streams, work));
+    return work.call(() ->
+        TaskConnection.openShared(TaskAddresses.own(context, port), port, known, streams, work));
   }
 
   @Override

@@ -257,11 +257,10 @@ final class LiveTask implements JvmTask, StopState {
         wakeMain();
       } else {
         try {
-          teardown.startCleanup(
-              () -> {
-                hooks.forEach(Runnable::run);
-                wakeMain();
-              });
+          teardown.startCleanup(() -> {
+            hooks.forEach(Runnable::run);
+            wakeMain();
+          });
         } catch (OutOfMemoryError noThread) {
           teardown.postpone(() -> hooks.forEach(Runnable::run));
           wakeMain();

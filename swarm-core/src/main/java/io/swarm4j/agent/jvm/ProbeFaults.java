@@ -47,18 +47,17 @@ final class ProbeFaults {
   }
 
   private void command(String path, Optional<String> unknown) {
-    unknown.ifPresent(
-        name ->
-            faults.add(
-                new Fault(
-                    Fault.Code.UNKNOWN_REFERENCE,
-                    path + ".command",
-                    name,
-                    "a command of image "
-                        + image
-                        + " (it has "
-                        + (entry.commands().isEmpty() ? "none" : entry.commands().keySet())
-                        + ")")));
+    unknown.ifPresent(name ->
+        faults.add(
+            new Fault(
+                Fault.Code.UNKNOWN_REFERENCE,
+                path + ".command",
+                name,
+                "a command of image "
+                    + image
+                    + " (it has "
+                    + (entry.commands().isEmpty() ? "none" : entry.commands().keySet())
+                    + ")")));
   }
 
   private void callback(String path, String name) {

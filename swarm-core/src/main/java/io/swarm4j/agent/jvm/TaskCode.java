@@ -125,10 +125,9 @@ final class TaskCode {
     Class<?> type = frames.get(0).getDeclaringClass();
     return frames.stream().skip(1).allMatch(frame -> frame.getClassName().startsWith(SWARM))
         || origins.stream()
-            .anyMatch(
-                origin ->
-                    origin.isAssignableFrom(type)
-                        || origin.getName().startsWith(type.getName() + "$$Lambda"));
+            .anyMatch(origin ->
+                origin.isAssignableFrom(type)
+                    || origin.getName().startsWith(type.getName() + "$$Lambda"));
   }
 
   private @Nullable ClassCode read(Class<?> user, String internalName) {

@@ -83,15 +83,14 @@ final class TaskThreads {
   /** Starts a thread that belongs to the task. */
   synchronized Thread spawn(Runnable work) {
     Thread thread =
-        factory.newThread(
-            () -> {
-              try {
-                ownership.enter();
-                work.run();
-              } finally {
-                finish(cpuNanos(Thread.currentThread()));
-              }
-            });
+        factory.newThread(() -> {
+          try {
+            ownership.enter();
+            work.run();
+          } finally {
+            finish(cpuNanos(Thread.currentThread()));
+          }
+        });
     thread.start();
     spawned.add(thread);
     return thread;

@@ -47,15 +47,14 @@ final class TeardownQueue implements Executor {
   private void begin(Runnable teardown) {
     AtomicBoolean over = new AtomicBoolean();
     Timer limit = loop.schedule(TURN, () -> endTurn(over));
-    work.execute(
-        () -> {
-          try {
-            teardown.run();
-          } finally {
-            limit.cancel();
-            endTurn(over);
-          }
-        });
+    work.execute(() -> {
+      try {
+        teardown.run();
+      } finally {
+        limit.cancel();
+        endTurn(over);
+      }
+    });
   }
 
   private void endTurn(AtomicBoolean over) {

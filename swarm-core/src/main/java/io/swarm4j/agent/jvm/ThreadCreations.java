@@ -133,13 +133,11 @@ final class ThreadCreations {
 
     private Purpose purpose() {
       List<StackFrame> stack =
-          WALKER.walk(
-              frames ->
-                  frames
-                      .dropWhile(frame -> frame.getDeclaringClass() != Thread.class)
-                      .takeWhile(
-                          frame -> !frame.getClassName().equals("java.lang.BaseVirtualThread"))
-                      .toList());
+          WALKER.walk(frames ->
+              frames
+                  .dropWhile(frame -> frame.getDeclaringClass() != Thread.class)
+                  .takeWhile(frame -> !frame.getClassName().equals("java.lang.BaseVirtualThread"))
+                  .toList());
       if (!code.createsForItself(stack)) {
         return Purpose.POSSIBLY_SHARED;
       }

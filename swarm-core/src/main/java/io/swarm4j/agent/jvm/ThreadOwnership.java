@@ -135,8 +135,7 @@ final class ThreadOwnership {
 
   private static boolean has(StackTraceElement[] stack, String className, String method) {
     return Arrays.stream(stack)
-        .anyMatch(
-            frame ->
-                frame.getClassName().equals(className) && frame.getMethodName().equals(method));
+        .anyMatch(frame ->
+            frame.getClassName().equals(className) && frame.getMethodName().equals(method));
   }
 }

@@ -118,12 +118,10 @@ public final class ManagerAssembly implements AutoCloseable {
   public Optional<String> clockTrouble() {
     Optional<String> problem =
         loop instanceof SwarmClock clock ? clock.disagreement() : Optional.empty();
-    return problem.filter(
-        text ->
-            manager.store().view().services().stream()
-                .anyMatch(
-                    service ->
-                        !service.isRemoved() && service.spec().effectiveJob().schedule() != null));
+    return problem.filter(text ->
+        manager.store().view().services().stream()
+            .anyMatch(service ->
+                !service.isRemoved() && service.spec().effectiveJob().schedule() != null));
   }
 
   /**

@@ -229,17 +229,16 @@ public final class Formation {
    * @param instance the id of the requesting process
    */
   public void greetedBy(long instance) {
-    loop.execute(
-        () -> {
-          boolean known =
-              instance == member.standing().instance()
-                  || peers.values().stream()
-                      .anyMatch(peer -> peer.answer != null && peer.answer.instance() == instance);
-          if (!known && !pollRequested) {
-            pollRequested = true;
-            pollSoon();
-          }
-        });
+    loop.execute(() -> {
+      boolean known =
+          instance == member.standing().instance()
+              || peers.values().stream()
+                  .anyMatch(peer -> peer.answer != null && peer.answer.instance() == instance);
+      if (!known && !pollRequested) {
+        pollRequested = true;
+        pollSoon();
+      }
+    });
   }
 
   /**
@@ -380,13 +379,12 @@ public final class Formation {
       if (member.seesAllMembers() || survey.isFormed(own.swarm())) {
         act(member::confirm);
       } else if (deadEnd && peers.values().stream().allMatch(p -> p.deadEnds >= CONFIRMATIONS)) {
-        act(
-            () ->
-                member.discard(
-                    "swarm "
-                        + own.swarm()
-                        + " cannot finish forming, because fewer than a majority of the members"
-                        + " have its data"));
+        act(() ->
+            member.discard(
+                "swarm "
+                    + own.swarm()
+                    + " cannot finish forming, because fewer than a majority of the members"
+                    + " have its data"));
       }
     }
   }
@@ -429,9 +427,8 @@ public final class Formation {
   private void acted(@Nullable Throwable failed) {
     acting = false;
     long own = member.standing().instance();
-    peers.replaceAll(
-        (address, peer) ->
-            peer.answer != null && peer.answer.instance() == own ? peer : new Peer());
+    peers.replaceAll((address, peer) ->
+        peer.answer != null && peer.answer.instance() == own ? peer : new Peer());
     String before = failure;
     failure = failed == null ? null : reason(failed);
     lastResponses = new Heard(lastResponses.answers(), lastResponses.silent(), failure);

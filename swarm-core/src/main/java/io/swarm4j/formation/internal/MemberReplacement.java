@@ -178,17 +178,16 @@ public final class MemberReplacement {
             Comparator.comparing((Node node) -> !node.hostname().equals(hostname))
                 .thenComparing(node -> node.status().since())
                 .thenComparing(Node::id))
-        .orElseThrow(
-            () ->
-                new UnavailableException(
-                    "the cluster already has all its "
-                        + members.size()
-                        + " members, at "
-                        + managers.stream().map(MemberReplacement::address).sorted().toList()
-                        + "; this member can join as soon as one of them is down"
-                        + (members.dns()
-                            ? "; on Kubernetes, check that replicas equals expected"
-                            : "")));
+        .orElseThrow(() ->
+            new UnavailableException(
+                "the cluster already has all its "
+                    + members.size()
+                    + " members, at "
+                    + managers.stream().map(MemberReplacement::address).sorted().toList()
+                    + "; this member can join as soon as one of them is down"
+                    + (members.dns()
+                        ? "; on Kubernetes, check that replicas equals expected"
+                        : "")));
   }
 
   /**

@@ -92,11 +92,10 @@ public record Resizing(State state, MemberList members) {
     return voters.stream()
         .filter(node -> !isConnected(node) && sizeOf(node) > 0)
         .filter(node -> !MemberReplacement.isListed(members, MemberReplacement.address(node)))
-        .filter(
-            node -> {
-              boolean shrinks = members.dns() && sizeOf(node) > sizes.getMin();
-              return voters.size() > (shrinks ? sizes.getMin() : sizes.getMax());
-            })
+        .filter(node -> {
+          boolean shrinks = members.dns() && sizeOf(node) > sizes.getMin();
+          return voters.size() > (shrinks ? sizes.getMin() : sizes.getMax());
+        })
         .toList();
   }
 

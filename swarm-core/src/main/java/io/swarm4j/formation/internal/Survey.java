@@ -123,11 +123,8 @@ record Survey(
       return true;
     }
     if (own.isLed()
-        || first(
-                each ->
-                    hasOwnState(each)
-                        && each.activity() == Activity.LEADING
-                        && !each.hasReplacedAsker())
+        || first(each ->
+            hasOwnState(each) && each.activity() == Activity.LEADING && !each.hasReplacedAsker())
             != null) {
       return false;
     }
@@ -145,34 +142,33 @@ record Survey(
     Map<Long, String> seen = new LinkedHashMap<>();
     String foreign = first(Standing::holdsState);
     String swarm = own.holdsState() || foreign == null ? own.swarm() : answer(foreign).swarm();
-    answers.forEach(
-        (address, each) -> {
-          String earlier = seen.putIfAbsent(each.instance(), address);
-          if (earlier != null && !own.members().dns()) {
-            found.add(earlier + " and " + address + " are the same member: list each member once");
-          } else if (!hasFittingList(each)) {
-            found.add(
-                address
-                    + " is configured with the members "
-                    + each.members()
-                    + ", but this member has "
-                    + own.members()
-                    + "; configure the same list on all members");
-          }
-          if (each.holdsState() && !each.swarm().equals(swarm)) {
-            found.add(
-                "the data directory of "
-                    + (own.holdsState() ? "this member" : foreign)
-                    + " is of swarm "
-                    + swarm
-                    + ", but that of "
-                    + address
-                    + " is of swarm "
-                    + each.swarm()
-                    + "; restart the member that has the wrong directory, with its own data"
-                    + " directory or a new one");
-          }
-        });
+    answers.forEach((address, each) -> {
+      String earlier = seen.putIfAbsent(each.instance(), address);
+      if (earlier != null && !own.members().dns()) {
+        found.add(earlier + " and " + address + " are the same member: list each member once");
+      } else if (!hasFittingList(each)) {
+        found.add(
+            address
+                + " is configured with the members "
+                + each.members()
+                + ", but this member has "
+                + own.members()
+                + "; configure the same list on all members");
+      }
+      if (each.holdsState() && !each.swarm().equals(swarm)) {
+        found.add(
+            "the data directory of "
+                + (own.holdsState() ? "this member" : foreign)
+                + " is of swarm "
+                + swarm
+                + ", but that of "
+                + address
+                + " is of swarm "
+                + each.swarm()
+                + "; restart the member that has the wrong directory, with its own data"
+                + " directory or a new one");
+      }
+    });
     rivals(any -> true).ifPresent(found::add);
     return found;
   }
@@ -184,24 +180,22 @@ record Survey(
    */
   Optional<String> secondSwarm() {
     Map<String, List<String>> others = new TreeMap<>();
-    answers.forEach(
-        (address, each) -> {
-          if (each.phase() == Phase.FORMED && !each.swarm().equals(own.swarm()) && each.isLed()) {
-            others.computeIfAbsent(each.swarm(), any -> new ArrayList<>()).add(address);
-          }
-        });
+    answers.forEach((address, each) -> {
+      if (each.phase() == Phase.FORMED && !each.swarm().equals(own.swarm()) && each.isLed()) {
+        others.computeIfAbsent(each.swarm(), any -> new ArrayList<>()).add(address);
+      }
+    });
     return others.entrySet().stream()
         .filter(other -> other.getValue().size() >= own.members().majority())
-        .map(
-            other ->
-                "there is a second swarm: this member belongs to swarm "
-                    + own.swarm()
-                    + ", but the members at "
-                    + other.getValue()
-                    + " run swarm "
-                    + other.getKey()
-                    + "; stop the members of the unwanted swarm, and configure the id of the"
-                    + " remaining swarm as the cluster id")
+        .map(other ->
+            "there is a second swarm: this member belongs to swarm "
+                + own.swarm()
+                + ", but the members at "
+                + other.getValue()
+                + " run swarm "
+                + other.getKey()
+                + "; stop the members of the unwanted swarm, and configure the id of the"
+                + " remaining swarm as the cluster id")
         .findFirst()
         .or(() -> rivals(Standing::isLed));
   }

@@ -108,13 +108,12 @@ public final class Redactor {
         collect(below, RecordText.get(nested, field), shows.test(field), shows);
       }
     } else if (value instanceof Map<?, ?> map) {
-      map.forEach(
-          (key, each) -> {
-            shown.add(key.toString());
-            if (!key.equals(Quota.NAMESPACE)) { // The name of a stack is public.
-              collect(RecordText.below(path, key), each, isShown, shows);
-            }
-          });
+      map.forEach((key, each) -> {
+        shown.add(key.toString());
+        if (!key.equals(Quota.NAMESPACE)) { // The name of a stack is public.
+          collect(RecordText.below(path, key), each, isShown, shows);
+        }
+      });
     } else if (value instanceof Collection<?> collection) {
       collection.forEach(each -> collect(path, each, isShown, shows));
       if (!isShown) {
@@ -246,11 +245,10 @@ public final class Redactor {
    * the variables stay visible.
    */
   public Redactor hideVariables(Map<String, String> variables) {
-    variables.forEach(
-        (name, value) -> {
-          shown.add(name);
-          hideValue("task.container.env." + name, value);
-        });
+    variables.forEach((name, value) -> {
+      shown.add(name);
+      hideValue("task.container.env." + name, value);
+    });
     return this;
   }
 

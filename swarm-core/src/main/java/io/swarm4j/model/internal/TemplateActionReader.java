@@ -168,14 +168,13 @@ final class TemplateActionReader {
   private static String unescaped(String written) {
     return ESCAPE
         .matcher(written)
-        .replaceAll(
-            escape -> {
-              char meant =
-                  escape.group(1) == null
-                      ? (char) Integer.parseInt(escape.group().substring(2), 16)
-                      : "\n\t\r\"\\".charAt("ntr\"\\".indexOf(escape.group(1)));
-              return Matcher.quoteReplacement(String.valueOf(meant));
-            });
+        .replaceAll(escape -> {
+          char meant =
+              escape.group(1) == null
+                  ? (char) Integer.parseInt(escape.group().substring(2), 16)
+                  : "\n\t\r\"\\".charAt("ntr\"\\".indexOf(escape.group(1)));
+          return Matcher.quoteReplacement(String.valueOf(meant));
+        });
   }
 
   private Term word(String word) {

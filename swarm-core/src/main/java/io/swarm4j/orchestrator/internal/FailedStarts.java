@@ -74,11 +74,10 @@ public final class FailedStarts {
         .filter(TaskEnds::hasNeverStarted)
         .map(Task::slot)
         .distinct()
-        .filter(
-            slot ->
-                state.tasksIn(service.id(), slot).stream()
-                    .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
-                    .allMatch(task -> OutdatedTasks.isOutdated(state, service, task)))
+        .filter(slot ->
+            state.tasksIn(service.id(), slot).stream()
+                .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
+                .allMatch(task -> OutdatedTasks.isOutdated(state, service, task)))
         .sorted()
         .toList();
   }

@@ -178,11 +178,10 @@ final class Linearizability {
       return Optional.empty();
     }
     return Optional.ofNullable(at.state().after(call.operation(), call.result()))
-        .map(
-            state ->
-                call.isUnknown()
-                    ? new Configuration(new Position(state, at.early()), flip(from.used(), index))
-                    : new Configuration(new Position(state, flip(at.early(), index)), from.used()));
+        .map(state ->
+            call.isUnknown()
+                ? new Configuration(new Position(state, at.early()), flip(from.used(), index))
+                : new Configuration(new Position(state, flip(at.early(), index)), from.used()));
   }
 
   private static BitSet flip(BitSet set, int index) {

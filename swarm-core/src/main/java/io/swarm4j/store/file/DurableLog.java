@@ -208,14 +208,13 @@ public final class DurableLog implements Log {
     // Attach the callback before the record is queued. Otherwise it could run on the caller's
     // thread and be reordered with the callbacks on the writer thread.
     CompletionStage<Void> committed =
-        written.thenAccept(
-            index -> {
-              target.committed(entry);
-              unsnapshotted += bytes.length;
-              if (unsnapshotted > snapshotAfter) {
-                snapshotLater(open, target);
-              }
-            });
+        written.thenAccept(index -> {
+          target.committed(entry);
+          unsnapshotted += bytes.length;
+          if (unsnapshotted > snapshotAfter) {
+            snapshotLater(open, target);
+          }
+        });
     Callbacks.whenComplete(
         written,
         (index, failure) -> {

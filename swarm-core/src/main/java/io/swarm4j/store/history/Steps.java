@@ -75,12 +75,11 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
         List<Undo> undos = steps.get(in.getInt()).undos();
         ByteBuffer own = ByteBuffer.wrap(alike.own, at, in.getInt() * alike.undo.length());
         at = own.limit();
-        undos.add(
-            objects -> {
-              for (ByteBuffer each = own.duplicate(); each.hasRemaining(); ) {
-                alike.undo.takeBack(each, objects);
-              }
-            });
+        undos.add(objects -> {
+          for (ByteBuffer each = own.duplicate(); each.hasRemaining(); ) {
+            alike.undo.takeBack(each, objects);
+          }
+        });
       }
     }
     return steps;

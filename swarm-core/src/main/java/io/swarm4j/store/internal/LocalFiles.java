@@ -80,14 +80,13 @@ public final class LocalFiles {
       view.setAcl(
           Stream.concat(Stream.of(view.getOwner()), currentUser(path).stream())
               .distinct()
-              .map(
-                  user ->
-                      AclEntry.newBuilder()
-                          .setType(AclEntryType.ALLOW)
-                          .setPrincipal(user)
-                          .setPermissions(AclEntryPermission.values())
-                          .setFlags(flags)
-                          .build())
+              .map(user ->
+                  AclEntry.newBuilder()
+                      .setType(AclEntryType.ALLOW)
+                      .setPrincipal(user)
+                      .setPermissions(AclEntryPermission.values())
+                      .setFlags(flags)
+                      .build())
               .toList());
     } catch (IOException refused) {
       LOG.warn(

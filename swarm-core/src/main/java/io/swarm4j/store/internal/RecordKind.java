@@ -146,9 +146,8 @@ public final class RecordKind<T> {
     if (cause instanceof InvalidSpecException invalid) {
       return new InvalidSpecException(
           invalid.faults().stream()
-              .map(
-                  each ->
-                      new Fault(each.code(), damaged + each.path(), each.value(), each.accepted()))
+              .map(each ->
+                  new Fault(each.code(), damaged + each.path(), each.value(), each.accepted()))
               .toList());
     }
     return cause instanceof SwarmException

@@ -115,10 +115,9 @@ public final class RequestQueue {
   /** Returns the first request of a lane, or its first request after the given position. */
   public @Nullable Entry next(Lane lane, @Nullable Position after) {
     Entry found =
-        sorted.first(
-            each ->
-                each.position.lane.compareTo(lane) >= 0
-                    && (after == null || each.position.compareTo(after) > 0));
+        sorted.first(each ->
+            each.position.lane.compareTo(lane) >= 0
+                && (after == null || each.position.compareTo(after) > 0));
     return found != null && found.position.lane == lane ? found : null;
   }
 

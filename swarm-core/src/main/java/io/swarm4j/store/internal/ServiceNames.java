@@ -22,11 +22,10 @@ public final class ServiceNames {
         ? List.of(exact)
         : state.services().stream()
             .filter(service -> !service.isRemoved())
-            .filter(
-                service -> {
-                  String stack = service.spec().labels().get(Quota.NAMESPACE);
-                  return stack != null && service.name().equals(stack + "_" + name);
-                })
+            .filter(service -> {
+              String stack = service.spec().labels().get(Quota.NAMESPACE);
+              return stack != null && service.name().equals(stack + "_" + name);
+            })
             .toList();
   }
 }

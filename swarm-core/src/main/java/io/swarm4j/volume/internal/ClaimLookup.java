@@ -71,10 +71,9 @@ final class ClaimLookup {
     boolean job = name.spec().mode().isJob();
     boolean first = job ? required || slot.number() == 0 : slot.number() == 1;
     return (first ? Stream.of(FIRST, FIRST_OF_JOB) : Stream.of(slot))
-        .flatMap(
-            key ->
-                inScope(state, name).volumesClaimed(name.source(), key).stream()
-                    .filter(volume -> isClaimedByOther(volume, key, name.spec())))
+        .flatMap(key ->
+            inScope(state, name).volumesClaimed(name.source(), key).stream()
+                .filter(volume -> isClaimedByOther(volume, key, name.spec())))
         .filter(volume -> DataPolicies.counts(state, volume, required))
         .distinct()
         .toList();

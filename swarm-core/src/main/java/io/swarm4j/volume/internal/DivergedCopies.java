@@ -40,11 +40,9 @@ public final class DivergedCopies {
   private static Stream<Volume> rivals(State state, Volume copy) {
     Set<Integer> slots = slots(state, copy);
     return others(state, copy).stream()
-        .filter(
-            other ->
-                Stream.concat(
-                        slots(state, other).stream(), VolumeCopies.writers(state, other).stream())
-                    .anyMatch(slots::contains));
+        .filter(other ->
+            Stream.concat(slots(state, other).stream(), VolumeCopies.writers(state, other).stream())
+                .anyMatch(slots::contains));
   }
 
   /** Records that a task writes to its node's copy, although a restore has recovered another. */

@@ -121,18 +121,14 @@ public final class FollowedData {
     // The usual case needs no search through all slots of the writer.
     Writer writer =
         writers(state, name, data.copies(), required)
-            .filter(
-                each ->
-                    each.slot() == data.slot()
-                        && !each.isJob
-                        && stillWrites(state, each, each.slot()))
+            .filter(each ->
+                each.slot() == data.slot() && !each.isJob && stillWrites(state, each, each.slot()))
             .findFirst()
-            .or(
-                () ->
-                    chosen(state, service.scope(), name, required, data.slot()).stream()
-                        .min(
-                            Comparator.comparing((Writer each) -> !each.copy.equals(data.best()))
-                                .thenComparing(Writer::isJob)))
+            .or(() ->
+                chosen(state, service.scope(), name, required, data.slot()).stream()
+                    .min(
+                        Comparator.comparing((Writer each) -> !each.copy.equals(data.best()))
+                            .thenComparing(Writer::isJob)))
             .orElse(null);
     if (writer == null || data.copies().size() > 1 || hasOwnData(state, name, writer.copy)) {
       return null;
@@ -188,22 +184,18 @@ public final class FollowedData {
                 && claim.slot() instanceof SlotKey.Numbered
                 && claim.source().equals(source);
     return copies.stream()
-        .filter(
-            copy ->
-                copy.claims().stream().anyMatch(ofOthers)
-                    && DataPolicies.counts(state, copy, required))
-        .flatMap(
-            copy ->
-                copy.claims().stream()
-                    .filter(ofOthers)
-                    .filter(VolumeCopies.of(state, copy)::isWriter)
-                    .map(
-                        claim ->
-                            new Writer(
-                                copy,
-                                claim,
-                                state.in(copy.scope()).serviceNamed(claim.service()),
-                                ClaimLookup.isOfJob(state, copy, claim))));
+        .filter(copy ->
+            copy.claims().stream().anyMatch(ofOthers) && DataPolicies.counts(state, copy, required))
+        .flatMap(copy ->
+            copy.claims().stream()
+                .filter(ofOthers)
+                .filter(VolumeCopies.of(state, copy)::isWriter)
+                .map(claim ->
+                    new Writer(
+                        copy,
+                        claim,
+                        state.in(copy.scope()).serviceNamed(claim.service()),
+                        ClaimLookup.isOfJob(state, copy, claim))));
   }
 
   /** Checks whether a job has filled a copy that no other service has written to. */

@@ -75,16 +75,13 @@ public final class LabelledVolumes {
       State state, @Nullable ServiceId service, ServiceSpec spec) {
     return spec.task().container().mounts().stream()
         .filter(mount -> mount.isLocalData() && SharedStorage.isDeclared(spec, mount))
-        .filter(
-            mount ->
-                !mount.driverOptions().containsKey("device")
-                    && !SharedStorage.isNetworkVolume(mount))
+        .filter(mount ->
+            !mount.driverOptions().containsKey("device") && !SharedStorage.isNetworkVolume(mount))
         .map(Mount::source)
-        .filter(
-            source ->
-                service == null
-                    || mayBeLocal(
-                        state, new VolumeName(service, spec, new SlotKey.Numbered(1), source)))
+        .filter(source ->
+            service == null
+                || mayBeLocal(
+                    state, new VolumeName(service, spec, new SlotKey.Numbered(1), source)))
         .distinct()
         .toList();
   }

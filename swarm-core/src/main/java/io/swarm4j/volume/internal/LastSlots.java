@@ -133,10 +133,9 @@ public final class LastSlots {
   /** Returns the latest stop of a service or of a removed writer of its volumes, or null. */
   static @Nullable Stop latest(State state, Service service) {
     return names(state, service, service.spec()).stream()
-        .flatMap(
-            name ->
-                stops(state, service.scope(), name).stream()
-                    .filter(stop -> isOf(state, service, name, stop)))
+        .flatMap(name ->
+            stops(state, service.scope(), name).stream()
+                .filter(stop -> isOf(state, service, name, stop)))
         .max(Comparator.comparingLong(Stop::revision))
         .orElse(null);
   }
@@ -159,11 +158,8 @@ public final class LastSlots {
             && stop.writes()
             && (other == null || other.isRemoved())
             && stop.sources().entrySet().stream()
-                .allMatch(
-                    slot ->
-                        name.in(new SlotKey.Numbered(slot.getKey()))
-                            .source()
-                            .equals(slot.getValue())));
+                .allMatch(slot ->
+                    name.in(new SlotKey.Numbered(slot.getKey())).source().equals(slot.getValue())));
   }
 
   private static List<VolumeName> names(State state, Service service, ServiceSpec spec) {
@@ -199,10 +195,7 @@ public final class LastSlots {
 
   private static boolean hasCopy(State scope, Stop stop) {
     return stop.sources().entrySet().stream()
-        .anyMatch(
-            slot ->
-                !scope
-                    .volumesClaimed(slot.getValue(), new SlotKey.Numbered(slot.getKey()))
-                    .isEmpty());
+        .anyMatch(slot ->
+            !scope.volumesClaimed(slot.getValue(), new SlotKey.Numbered(slot.getKey())).isEmpty());
   }
 }

@@ -82,9 +82,8 @@ public record SharedStorage(List<String> written, List<String> exclusive) {
 
   private static boolean overlap(List<String> some, List<String> others) {
     return some.stream()
-        .anyMatch(
-            one ->
-                others.stream().anyMatch(other -> one.startsWith(other) || other.startsWith(one)));
+        .anyMatch(one ->
+            others.stream().anyMatch(other -> one.startsWith(other) || other.startsWith(one)));
   }
 
   /** Checks whether a mount is a writable bind mount or a writable named volume. */

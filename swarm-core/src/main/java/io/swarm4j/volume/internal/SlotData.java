@@ -85,9 +85,8 @@ record SlotData(List<Volume> copies, boolean claimed, int slot) {
             .stream()
                 .sorted(
                     Comparator.comparing((Volume copy) -> !current.contains(copy))
-                        .thenComparing(
-                            copy ->
-                                copy.claims().stream().allMatch(claim -> claim.movedBy() != null)))
+                        .thenComparing(copy ->
+                            copy.claims().stream().allMatch(claim -> claim.movedBy() != null)))
                 .toList();
     boolean agesUnknown =
         ranked.stream().allMatch(copy -> VolumeCopies.of(state, copy).since() == 0);
@@ -114,11 +113,10 @@ record SlotData(List<Volume> copies, boolean claimed, int slot) {
         && !name.follows()
         && VolumeCopies.writers(state, copy).stream()
             .map(SlotKey.Numbered::new)
-            .anyMatch(
-                slot ->
-                    !slot.equals(name.slot())
-                        && name.in(slot).source().equals(name.source())
-                        && LastSlots.exists(state, service, slot));
+            .anyMatch(slot ->
+                !slot.equals(name.slot())
+                    && name.in(slot).source().equals(name.source())
+                    && LastSlots.exists(state, service, slot));
   }
 
   /**
@@ -143,13 +141,12 @@ record SlotData(List<Volume> copies, boolean claimed, int slot) {
   private static boolean areSeparate(State state, List<Volume> copies) {
     List<List<String>> writers =
         copies.stream()
-            .map(
-                copy ->
-                    copy.claims().stream()
-                        .filter(VolumeCopies.of(state, copy)::isWriter)
-                        .map(Claim::service)
-                        .distinct()
-                        .toList())
+            .map(copy ->
+                copy.claims().stream()
+                    .filter(VolumeCopies.of(state, copy)::isWriter)
+                    .map(Claim::service)
+                    .distinct()
+                    .toList())
             .toList();
     State scope = state.in(copies.get(0).scope());
     return writers.stream()

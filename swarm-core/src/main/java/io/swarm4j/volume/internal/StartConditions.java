@@ -107,11 +107,10 @@ final class StartConditions {
     List<String> services =
         copies.stream()
             .flatMap(copy -> VolumeCatalog.users(state, copy).stream())
-            .filter(
-                user ->
-                    user.isDesiredAlive()
-                        && user.state().isAfter(TaskState.READY)
-                        && !user.id().equals(task.id()))
+            .filter(user ->
+                user.isDesiredAlive()
+                    && user.state().isAfter(TaskState.READY)
+                    && !user.id().equals(task.id()))
             .map(user -> state.specOf(user).name())
             .distinct()
             .sorted()
@@ -161,17 +160,15 @@ final class StartConditions {
       return List.of();
     }
     return state.tasksOn(Objects.requireNonNull(task.nodeId())).stream()
-        .filter(
-            other ->
-                !other.isDesiredAlive()
-                    && other.holdsNode()
-                    && other.scope().equals(task.scope())
-                    && writes(other, state.specOf(other), name))
-        .filter(
-            other ->
-                other.serviceId().equals(task.serviceId())
-                    ? !overlaps && succeeds(task, other)
-                    : hasLeft(state, other, name) && (job || !hasRunOn(state, task, name)))
+        .filter(other ->
+            !other.isDesiredAlive()
+                && other.holdsNode()
+                && other.scope().equals(task.scope())
+                && writes(other, state.specOf(other), name))
+        .filter(other ->
+            other.serviceId().equals(task.serviceId())
+                ? !overlaps && succeeds(task, other)
+                : hasLeft(state, other, name) && (job || !hasRunOn(state, task, name)))
         .map(Task::id)
         .sorted()
         .toList();
@@ -195,10 +192,8 @@ final class StartConditions {
   /** Checks whether a task's slot has already written to a volume, and so shares it on purpose. */
   private static boolean hasRunOn(State state, Task task, VolumeName name) {
     return state.tasksIn(task.serviceId(), task.slot()).stream()
-        .anyMatch(
-            earlier ->
-                earlier.status().container() != null
-                    && writes(earlier, state.specOf(earlier), name));
+        .anyMatch(earlier ->
+            earlier.status().container() != null && writes(earlier, state.specOf(earlier), name));
   }
 
   /** Checks whether a writer's service has given a volume up, instead of sharing it on purpose. */

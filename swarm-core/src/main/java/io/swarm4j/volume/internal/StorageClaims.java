@@ -82,17 +82,15 @@ public final class StorageClaims {
   public static boolean dependOn(State state, Service job, JobRun run) {
     return !run.parameters().isEmpty()
         && state.tasksOf(job.id()).stream()
-            .filter(
-                task ->
-                    task.iteration() == run.iteration() && isOnNode(task) && mayWrite(state, task))
-            .anyMatch(
-                task ->
-                    !SharedStorage.of(state, task)
-                        .equals(
-                            SharedStorage.of(
-                                job.id(),
-                                SharedStorage.withParameters(state.specOf(task), null),
-                                task.slot())));
+            .filter(task ->
+                task.iteration() == run.iteration() && isOnNode(task) && mayWrite(state, task))
+            .anyMatch(task ->
+                !SharedStorage.of(state, task)
+                    .equals(
+                        SharedStorage.of(
+                            job.id(),
+                            SharedStorage.withParameters(state.specOf(task), null),
+                            task.slot())));
   }
 
   private static boolean isOnNode(Task task) {

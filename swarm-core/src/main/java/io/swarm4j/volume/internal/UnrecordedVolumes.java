@@ -95,10 +95,9 @@ public final class UnrecordedVolumes {
           && (!isRecorded(tx, scope, volume.name(), id)
               || (before.contains(volume)
                   && tx.volumes().stream()
-                      .anyMatch(
-                          former ->
-                              HeldVolumes.key(tx, former).equals(volume)
-                                  && isSuccessor(tx, node, former))))) {
+                      .anyMatch(former ->
+                          HeldVolumes.key(tx, former).equals(volume)
+                              && isSuccessor(tx, node, former))))) {
         unrecorded.add(volume);
       }
     }
@@ -203,13 +202,11 @@ public final class UnrecordedVolumes {
     return holders(state)
         .filter(node -> node.isSchedulable() || DataPolicies.isExpectedBack(node))
         .map(Node::id)
-        .filter(
-            node ->
-                names.stream()
-                    .anyMatch(
-                        name ->
-                            of(state, node).contains(new Held(scopeId, name))
-                                && !isRecorded(state, scope, name, node)))
+        .filter(node ->
+            names.stream()
+                .anyMatch(name ->
+                    of(state, node).contains(new Held(scopeId, name))
+                        && !isRecorded(state, scope, name, node)))
         .sorted()
         .findFirst()
         .orElse(null);

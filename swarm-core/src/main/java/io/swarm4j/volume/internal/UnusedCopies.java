@@ -83,11 +83,9 @@ final class UnusedCopies {
     return !copy.meta().createdAt().isAfter(other.meta().updatedAt())
         && ClaimLookup.ofServices(state, other).stream()
             .filter(claim -> claim.formerHome().equals(copy.hostname()))
-            .anyMatch(
-                claim ->
-                    VolumeCopies.isData(state, copy)
-                        && (VolumeCopies.of(state, copy).useBy(claim) != null
-                            || !isKept(state, copy)));
+            .anyMatch(claim ->
+                VolumeCopies.isData(state, copy)
+                    && (VolumeCopies.of(state, copy).useBy(claim) != null || !isKept(state, copy)));
   }
 
   /**
@@ -116,10 +114,9 @@ final class UnusedCopies {
         ? copy.claims().isEmpty()
         : facts.users().entrySet().stream()
             .filter(user -> user.getValue().writes())
-            .anyMatch(
-                user ->
-                    copy.claims().stream()
-                        .noneMatch(claim -> claim.service().equalsIgnoreCase(user.getKey())));
+            .anyMatch(user ->
+                copy.claims().stream()
+                    .noneMatch(claim -> claim.service().equalsIgnoreCase(user.getKey())));
   }
 
   /** Returns the existing services that have used a copy. */
@@ -136,19 +133,17 @@ final class UnusedCopies {
   private static boolean writes(State state, Service service, Volume copy) {
     return !service.spec().mode().isJob()
         && copy.claims().stream()
-            .anyMatch(
-                claim ->
-                    claim.service().equalsIgnoreCase(service.name())
-                        && mountOf(service, claim).isPresent()
-                        && LastSlots.exists(state, service, claim.slot()));
+            .anyMatch(claim ->
+                claim.service().equalsIgnoreCase(service.name())
+                    && mountOf(service, claim).isPresent()
+                    && LastSlots.exists(state, service, claim.slot()));
   }
 
   /** Checks that no service mounts the volume in a way that other nodes may share. */
   private static boolean isOnOneNode(State state, Volume copy) {
     return services(state, copy)
-        .flatMap(
-            service ->
-                VolumeName.of(service.id(), service.spec(), new SlotKey.Numbered(1)).stream())
+        .flatMap(service ->
+            VolumeName.of(service.id(), service.spec(), new SlotKey.Numbered(1)).stream())
         .filter(name -> name.source().equals(copy.name()))
         .allMatch(name -> name.isChecked(state, copy.scope()));
   }
@@ -238,10 +233,9 @@ final class UnusedCopies {
   private static Stream<SlotCopy> slots(State state, Service service, String name) {
     return VolumeIndex.claimedBy(state, service.scope(), name).stream()
         .flatMap(copy -> copy.claims().stream().map(claim -> new SlotCopy(claim, copy)))
-        .filter(
-            slot ->
-                slot.claim.service().equalsIgnoreCase(name)
-                    && mountOf(service, slot.claim).isPresent());
+        .filter(slot ->
+            slot.claim.service().equalsIgnoreCase(name)
+                && mountOf(service, slot.claim).isPresent());
   }
 
   private static Optional<String> mountOf(Service service, Claim claim) {

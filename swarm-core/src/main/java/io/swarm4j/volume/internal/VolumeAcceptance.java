@@ -115,12 +115,11 @@ public record VolumeAcceptance(List<Volume> sources, Volume target) {
   /** Returns the name by which the slots of a volume would mount it on a node. */
   private static String nameOn(Volume volume, Node node) {
     return volume.claims().stream()
-        .map(
-            claim ->
-                claim
-                    .source()
-                    .replace("{{.Node.ID}}", node.id().toString())
-                    .replace("{{.Node.Hostname}}", node.hostname()))
+        .map(claim ->
+            claim
+                .source()
+                .replace("{{.Node.ID}}", node.id().toString())
+                .replace("{{.Node.Hostname}}", node.hostname()))
         .filter(name -> !name.contains("{{"))
         .findFirst()
         .orElse(volume.name());
@@ -168,9 +167,8 @@ public record VolumeAcceptance(List<Volume> sources, Volume target) {
 
   private static boolean isActive(State state, Volume copy, Claim claim) {
     return VolumeCatalog.users(state, copy).stream()
-        .anyMatch(
-            task ->
-                task.slot().equals(claim.slot())
-                    && state.specOf(task).name().equalsIgnoreCase(claim.service()));
+        .anyMatch(task ->
+            task.slot().equals(claim.slot())
+                && state.specOf(task).name().equalsIgnoreCase(claim.service()));
   }
 }

@@ -345,12 +345,9 @@ public final class VolumeClaims {
             && !name.isWritten()
             && node.id().equals(FollowedData.node(state, task))
             && VolumeName.of(task.serviceId(), name.spec(), task.slot()).stream()
-                .allMatch(
-                    each ->
-                        SlotData.of(state, each, DataPolicies.isRequired(state, task))
-                            .copies()
-                            .stream()
-                            .noneMatch(copy -> copy.home().equals(node.id())));
+                .allMatch(each ->
+                    SlotData.of(state, each, DataPolicies.isRequired(state, task)).copies().stream()
+                        .noneMatch(copy -> copy.home().equals(node.id())));
   }
 
   /** Checks whether a user or a recovery has chosen a copy since the task was created. */

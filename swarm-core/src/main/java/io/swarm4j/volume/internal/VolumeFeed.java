@@ -165,10 +165,8 @@ public final class VolumeFeed {
 
   private List<Task> withNewNeeds(View view, boolean onlyHeld) {
     return unstarted.entrySet().stream()
-        .filter(
-            sent ->
-                !onlyHeld
-                    || sent.getValue().volumes().stream().anyMatch(need -> need.hold() != null))
+        .filter(sent ->
+            !onlyHeld || sent.getValue().volumes().stream().anyMatch(need -> need.hold() != null))
         .map(sent -> view.task(sent.getKey()))
         .filter(Objects::nonNull)
         .filter(task -> !StartConditions.of(view, task).equals(unstarted.get(task.id())))

@@ -149,19 +149,17 @@ public final class VolumeHomes {
     Set<NodeId> taken =
         VolumeName.checked(state, task).stream()
             .filter(name -> !name.follows())
-            .flatMap(
-                name ->
-                    ClaimLookup.copiesOf(state, name).stream()
-                        .filter(copy -> SlotData.isOfOtherReplica(state, name, copy)))
+            .flatMap(name ->
+                ClaimLookup.copiesOf(state, name).stream()
+                    .filter(copy -> SlotData.isOfOtherReplica(state, name, copy)))
             .map(Volume::home)
             .collect(Collectors.toSet());
     return taken.contains(node)
         && Confinement.whole(state).nodes().stream()
-            .anyMatch(
-                other ->
-                    other.isSchedulable()
-                        && !taken.contains(other.id())
-                        && DataPolicies.allows(state.specOf(task), other));
+            .anyMatch(other ->
+                other.isSchedulable()
+                    && !taken.contains(other.id())
+                    && DataPolicies.allows(state.specOf(task), other));
   }
 
   private static @Nullable NodeId lastNode(State state, ServiceId service, SlotKey slot) {

@@ -89,10 +89,8 @@ record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String writ
    */
   boolean isPlain() {
     return mounts()
-        .noneMatch(
-            mount ->
-                mount.driverOptions().containsKey("device")
-                    || SharedStorage.isNetworkVolume(mount));
+        .noneMatch(mount ->
+            mount.driverOptions().containsKey("device") || SharedStorage.isNetworkVolume(mount));
   }
 
   boolean isWritten() {

@@ -67,9 +67,8 @@ public final class VolumeNeighbors {
     return stack == null
         ? List.of()
         : state.in(service.scope()).services().stream()
-            .filter(
-                other ->
-                    !other.isRemoved() && stack.equals(other.spec().labels().get(Quota.NAMESPACE)))
+            .filter(other ->
+                !other.isRemoved() && stack.equals(other.spec().labels().get(Quota.NAMESPACE)))
             .sorted(Comparator.comparing(Service::name))
             .toList();
   }
@@ -109,10 +108,8 @@ public final class VolumeNeighbors {
         new ArrayList<>(
             stackOf(state, first.service).stream()
                 .flatMap(service -> slots(state, service))
-                .filter(
-                    slot ->
-                        !(slot.service.id().equals(first.service.id())
-                            && slot.key.equals(first.key)))
+                .filter(slot ->
+                    !(slot.service.id().equals(first.service.id()) && slot.key.equals(first.key)))
                 .toList());
     // Once a followed copy exists, FollowedData alone decides whether the slot joins it.
     boolean follows = first.volumes.stream().anyMatch(name -> FollowedData.of(state, name) != null);
@@ -131,15 +128,13 @@ public final class VolumeNeighbors {
   /** Returns the numbers of the slots that write to each volume. */
   private static Map<String, NavigableSet<Integer>> writers(Stream<Slot> slots) {
     Map<String, NavigableSet<Integer>> writers = new HashMap<>();
-    slots.forEach(
-        slot ->
-            slot.volumes.stream()
-                .filter(name -> !name.follows())
-                .forEach(
-                    name ->
-                        writers
-                            .computeIfAbsent(name.source(), any -> new TreeSet<>())
-                            .add(slot.number(name, null))));
+    slots.forEach(slot ->
+        slot.volumes.stream()
+            .filter(name -> !name.follows())
+            .forEach(name ->
+                writers
+                    .computeIfAbsent(name.source(), any -> new TreeSet<>())
+                    .add(slot.number(name, null))));
     return writers;
   }
 
@@ -189,9 +184,8 @@ public final class VolumeNeighbors {
         ? List.of()
         : allowed.stream()
             .sorted(
-                Comparator.comparingLong(
-                        (NodeId node) ->
-                            state.tasksOn(node).stream().filter(Task::holdsNode).count())
+                Comparator.comparingLong((NodeId node) ->
+                        state.tasksOn(node).stream().filter(Task::holdsNode).count())
                     .thenComparing(node -> node))
             .toList();
   }

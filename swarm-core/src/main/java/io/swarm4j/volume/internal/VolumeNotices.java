@@ -45,10 +45,9 @@ public final class VolumeNotices {
     }
     for (Volume copy : state.volumes()) {
       UnusedCopies.ofMovedSlot(state, copy)
-          .filter(
-              notice ->
-                  !VolumeCopies.of(state, copy).isRequired()
-                      || VolumeFindings.of(state, copy).isEmpty())
+          .filter(notice ->
+              !VolumeCopies.of(state, copy).isRequired()
+                  || VolumeFindings.of(state, copy).isEmpty())
           .ifPresent(all::add);
     }
     all.sort(Comparator.comparing(Notice::toString));
@@ -100,10 +99,9 @@ public final class VolumeNotices {
         .map(ContainerStatus::imageVolumes)
         .orElse(List.of())
         .stream()
-        .flatMap(
-            path ->
-                ImageVolumes.hiddenMount(path, mounts).stream()
-                    .map(mount -> ofImage(service, path, mount)))
+        .flatMap(path ->
+            ImageVolumes.hiddenMount(path, mounts).stream()
+                .map(mount -> ofImage(service, path, mount)))
         .toList();
   }
 
@@ -129,26 +127,24 @@ public final class VolumeNotices {
             .flatMap(
                 name -> Stream.ofNullable(VolumeFindings.currentData(state, task, name).best()))
             .filter(copy -> !copy.home().equals(task.nodeId()) && VolumeCopies.isData(state, copy))
-            .forEach(
-                copy ->
-                    apart.computeIfAbsent(copy, first -> new TreeSet<>()).add(state.nameOf(task)));
+            .forEach(copy ->
+                apart.computeIfAbsent(copy, first -> new TreeSet<>()).add(state.nameOf(task)));
       }
     }
     List<Notice> notices = new ArrayList<>();
-    apart.forEach(
-        (copy, tasks) ->
-            notices.add(
-                new Notice(
-                    Notice.Kind.APART_FROM_DATA,
-                    "service " + service.qualifiedName(),
-                    (tasks.size() == 1
-                            ? tasks.first() + " does"
-                            : tasks.first() + " and " + (tasks.size() - 1) + " more tasks do")
-                        + " not see the data of volume "
-                        + copy.name()
-                        + ", which is on node "
-                        + copy.hostname(),
-                    "make sure that this node can take the service's tasks, and replace them with docker service update --force, or use shared storage")));
+    apart.forEach((copy, tasks) ->
+        notices.add(
+            new Notice(
+                Notice.Kind.APART_FROM_DATA,
+                "service " + service.qualifiedName(),
+                (tasks.size() == 1
+                        ? tasks.first() + " does"
+                        : tasks.first() + " and " + (tasks.size() - 1) + " more tasks do")
+                    + " not see the data of volume "
+                    + copy.name()
+                    + ", which is on node "
+                    + copy.hostname(),
+                "make sure that this node can take the service's tasks, and replace them with docker service update --force, or use shared storage")));
     return notices;
   }
 
@@ -159,17 +155,16 @@ public final class VolumeNotices {
         .filter(mount -> !NO_DATA.matcher(String.valueOf(mount.source())).matches())
         .filter(mount -> !SharedStorage.isDeclared(spec, mount))
         .filter(mount -> canMove(spec) && DataPolicies.isRequired(state, service.id(), spec))
-        .map(
-            mount ->
-                new Notice(
-                    Notice.Kind.UNPROTECTED_BIND_MOUNT,
-                    "service " + service.qualifiedName(),
-                    "the label swarm4j.moves.local-data=requires does not protect the bind mount of "
-                        + mount.source()
-                        + " at "
-                        + mount.target()
-                        + ", so a task can start without that folder's data",
-                    "use a named volume, constrain the service to one node, or mount the folder read-only"))
+        .map(mount ->
+            new Notice(
+                Notice.Kind.UNPROTECTED_BIND_MOUNT,
+                "service " + service.qualifiedName(),
+                "the label swarm4j.moves.local-data=requires does not protect the bind mount of "
+                    + mount.source()
+                    + " at "
+                    + mount.target()
+                    + ", so a task can start without that folder's data",
+                "use a named volume, constrain the service to one node, or mount the folder read-only"))
         .toList();
   }
 

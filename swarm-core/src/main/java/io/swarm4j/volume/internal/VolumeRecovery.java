@@ -278,10 +278,8 @@ public final class VolumeRecovery {
   private static boolean wasWrittenUnaware(CopyFacts copy, CopyFacts other) {
     return copy.accepted() < other.recovered()
         && copy.writtenAfter().stream()
-            .anyMatch(
-                gap ->
-                    gap.contains(other.recovered())
-                        && !(gap.contains(copy.recovered())
-                            && copy.recovered() > other.recovered()));
+            .anyMatch(gap ->
+                gap.contains(other.recovered())
+                    && !(gap.contains(copy.recovered()) && copy.recovered() > other.recovered()));
   }
 }

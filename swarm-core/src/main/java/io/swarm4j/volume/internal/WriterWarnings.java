@@ -62,16 +62,13 @@ public final class WriterWarnings {
     parameters.addAll(spec.effectiveJob().parameters().keySet());
     return spec.task().container().mounts().stream()
         .filter(mount -> mount.isLocalData() && !SharedStorage.isNetworkVolume(mount))
-        .filter(
-            mount ->
-                parameters.stream()
-                    .anyMatch(
-                        name -> String.valueOf(mount.source()).contains("env \"" + name + "\"")))
-        .map(
-            mount ->
-                "the name of the volume at "
-                    + mount.target()
-                    + " depends on a parameter, so a run can start on a node that lacks the data; constrain the job to the node that has the data, or create one job for each volume")
+        .filter(mount ->
+            parameters.stream()
+                .anyMatch(name -> String.valueOf(mount.source()).contains("env \"" + name + "\"")))
+        .map(mount ->
+            "the name of the volume at "
+                + mount.target()
+                + " depends on a parameter, so a run can start on a node that lacks the data; constrain the job to the node that has the data, or create one job for each volume")
         .toList();
   }
 

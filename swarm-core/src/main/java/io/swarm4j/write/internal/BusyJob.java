@@ -67,11 +67,10 @@ public record BusyJob(ServiceId service, Payload digest, List<Integer> endedRuns
   private static JobStatus withEnds(JobStatus status, List<Integer> ended, Service written) {
     return status.withRuns(
         status.runs().stream()
-            .map(
-                run ->
-                    run.isActive() && ended.contains(run.iteration())
-                        ? Objects.requireNonNull(endOf(written, run.iteration()))
-                        : run)
+            .map(run ->
+                run.isActive() && ended.contains(run.iteration())
+                    ? Objects.requireNonNull(endOf(written, run.iteration()))
+                    : run)
             .toList());
   }
 

@@ -110,11 +110,10 @@ final class ConflictTracker {
     Stream.concat(
             request.changes().puts().stream(),
             request.changes().deletes().stream().map(tx::object).filter(Objects::nonNull))
-        .forEach(
-            object -> {
-              read.addAll(areas(object));
-              read.add(object instanceof Scope ? DELETED_SCOPES : object.scope());
-            });
+        .forEach(object -> {
+          read.addAll(areas(object));
+          read.add(object instanceof Scope ? DELETED_SCOPES : object.scope());
+        });
     return read.stream().allMatch(area -> request.base() >= last.getOrDefault(area, unknownUntil))
         && !(tx instanceof StoreTransaction turn
             && turn.journal().stream()

@@ -189,9 +189,8 @@ public final class ForwardedWrites implements Reconciler {
         Stream.concat(
                 request.changes().puts().stream(),
                 request.changes().deletes().stream().map(tx::object).filter(Objects::nonNull))
-            .filter(
-                each ->
-                    changed == null ? !RequestReceipts.isReceipt(each) : each.id().equals(changed))
+            .filter(each ->
+                changed == null ? !RequestReceipts.isReceipt(each) : each.id().equals(changed))
             .map(WriteRefusal::describe)
             .findFirst()
             .orElse("an object that the request deletes");

@@ -211,13 +211,12 @@ public final class Forwarder implements AutoCloseable {
       results.remove(result);
       manager
           .loop()
-          .execute(
-              () -> {
-                open.remove(this);
-                call.cancel(false);
-                sent.forEach(each -> applied.forget(each.write().number()));
-                place.leave();
-              });
+          .execute(() -> {
+            open.remove(this);
+            call.cancel(false);
+            sent.forEach(each -> applied.forget(each.write().number()));
+            place.leave();
+          });
     }
 
     /**
@@ -226,14 +225,12 @@ public final class Forwarder implements AutoCloseable {
      */
     private <V> void after(CompletionStage<V> stage, BiConsumer<V, @Nullable Throwable> next) {
       int mine = tries;
-      stage.whenComplete(
-          (value, failure) ->
-              onLoop(
-                  () -> {
-                    if (isCurrentAttempt(mine)) {
-                      next.accept(value, failure == null ? null : Failures.cause(failure));
-                    }
-                  }));
+      stage.whenComplete((value, failure) ->
+          onLoop(() -> {
+            if (isCurrentAttempt(mine)) {
+              next.accept(value, failure == null ? null : Failures.cause(failure));
+            }
+          }));
     }
 
     private boolean isCurrentAttempt(int attempt) {
@@ -314,20 +311,18 @@ public final class Forwarder implements AutoCloseable {
       ObservedRequest<T> run = new ObservedRequest<>(this::runOnce);
       context
           .submitTo(manager.control(), run)
-          .whenComplete(
-              (value, failure) -> {
-                Runnable answer = () -> finish(value, failure);
-                Runnable unlessReplaced =
-                    () ->
-                        (manager.leadership() == leadership ? answer : (Runnable) this::run).run();
-                if (run.wrote || failure instanceof Provisional) {
-                  answer.run();
-                } else if (run.isAnswer(failure)) {
-                  onLoop(() -> confirmRead(answer, unlessReplaced));
-                } else {
-                  onLoop(unlessReplaced);
-                }
-              });
+          .whenComplete((value, failure) -> {
+            Runnable answer = () -> finish(value, failure);
+            Runnable unlessReplaced =
+                () -> (manager.leadership() == leadership ? answer : (Runnable) this::run).run();
+            if (run.wrote || failure instanceof Provisional) {
+              answer.run();
+            } else if (run.isAnswer(failure)) {
+              onLoop(() -> confirmRead(answer, unlessReplaced));
+            } else {
+              onLoop(unlessReplaced);
+            }
+          });
     }
 
     private void runAfterWaiting() {

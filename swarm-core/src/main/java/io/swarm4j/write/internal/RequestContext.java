@@ -94,12 +94,11 @@ public record RequestContext(
     // the step's outcome, which can refer to a copy of the state, until the whole call ends.
     var unused =
         CompletableFuture.anyOf(abandoned, step)
-            .thenRun(
-                () -> {
-                  if (!step.isDone()) {
-                    step.completeExceptionally(abandonment());
-                  }
-                });
+            .thenRun(() -> {
+              if (!step.isDone()) {
+                step.completeExceptionally(abandonment());
+              }
+            });
   }
 
   private static UnavailableException abandonment() {

@@ -74,12 +74,11 @@ final class RevisionWaits {
    * Checks after each delivery, because the feed calls no listener for a commit without changes.
    */
   private void deliver(Runnable delivery) {
-    loop.execute(
-        () -> {
-          delivery.run();
-          check();
-          watch();
-        });
+    loop.execute(() -> {
+      delivery.run();
+      check();
+      watch();
+    });
   }
 
   private void unwatch() {

@@ -49,11 +49,10 @@ class GuardWithoutDescriptorsTest {
       try {
         if (args[0].equals("finish")) {
           FutureTask<Boolean> finish =
-              new FutureTask<>(
-                  () -> {
-                    guard.finish();
-                    return true;
-                  });
+              new FutureTask<>(() -> {
+                guard.finish();
+                return true;
+              });
           DescriptorShortage.run(new Thread(finish), Integer.parseInt(args[1]));
           finish.get();
           System.out.println(

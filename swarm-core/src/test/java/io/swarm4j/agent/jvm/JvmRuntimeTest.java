@@ -174,10 +174,9 @@ class JvmRuntimeTest {
   @Test
   void exceptionIsExitCodeOneWithItsTextAndTrace() throws Exception {
     Container container =
-        start(
-            task -> {
-              throw new IOException("disk on fire");
-            });
+        start(task -> {
+          throw new IOException("disk on fire");
+        });
 
     Exit exit = await(container.exit());
 
@@ -191,11 +190,10 @@ class JvmRuntimeTest {
   void anyThreadOfATaskCanEndIt() throws Exception {
     CountDownLatch never = new CountDownLatch(1);
     Container container =
-        start(
-            task -> {
-              task.spawn(() -> task.exit(9));
-              never.await();
-            });
+        start(task -> {
+          task.spawn(() -> task.exit(9));
+          never.await();
+        });
 
     assertThat(await(container.exit()).code()).isEqualTo(9);
   }
@@ -204,12 +202,11 @@ class JvmRuntimeTest {
   void exitCodeOfAnotherThreadCountsThoughMainReturnsLater() throws Exception {
     CountDownLatch release = new CountDownLatch(1);
     Container container =
-        start(
-            task -> {
-              task.own(release::countDown);
-              task.spawn(() -> task.exit(9));
-              ignoringInterrupts(release);
-            });
+        start(task -> {
+          task.own(release::countDown);
+          task.spawn(() -> task.exit(9));
+          ignoringInterrupts(release);
+        });
 
     assertThat(await(container.exit()).code()).isEqualTo(9);
   }
@@ -242,11 +239,10 @@ class JvmRuntimeTest {
   void hooksRunBeforeTheThreadIsInterrupted() throws Exception {
     CompletableFuture<String> seen = new CompletableFuture<>();
     Container container =
-        start(
-            task -> {
-              task.onStop(() -> seen.complete("stopping " + task.stopping()));
-              new CountDownLatch(1).await();
-            });
+        start(task -> {
+          task.onStop(() -> seen.complete("stopping " + task.stopping()));
+          new CountDownLatch(1).await();
+        });
 
     await(container.stop(LONG));
 
@@ -258,12 +254,11 @@ class JvmRuntimeTest {
   void codeThatAwaitsItsStopCleansUpUndisturbed() throws Exception {
     CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
     Container container =
-        start(
-            task -> {
-              task.awaitStop();
-              boolean within = new CountDownLatch(1).await(50, TimeUnit.MILLISECONDS);
-              interrupted.complete(within || Thread.currentThread().isInterrupted());
-            });
+        start(task -> {
+          task.awaitStop();
+          boolean within = new CountDownLatch(1).await(50, TimeUnit.MILLISECONDS);
+          interrupted.complete(within || Thread.currentThread().isInterrupted());
+        });
 
     await(container.stop(LONG));
 
@@ -274,14 +269,13 @@ class JvmRuntimeTest {
   @Test
   void stopInterruptsAThreadThatAcceptsConnections() throws Exception {
     Container container =
-        start(
-            task -> {
-              try (ServerSocketChannel channel = task.listen(0)) {
-                while (!task.stopping()) {
-                  channel.accept().close();
-                }
-              }
-            });
+        start(task -> {
+          try (ServerSocketChannel channel = task.listen(0)) {
+            while (!task.stopping()) {
+              channel.accept().close();
+            }
+          }
+        });
 
     await(container.stop(LONG));
 
@@ -345,11 +339,10 @@ class JvmRuntimeTest {
     TestTask task =
         TestTask.of(ContainerSpec.of("app"))
             .address(network, "127.83.3.1")
-            .names(
-                (name, networks) ->
-                    name.equals("db") && networks.equals(List.of(network))
-                        ? List.of(Ip.parse("127.83.3.9"))
-                        : List.of());
+            .names((name, networks) ->
+                name.equals("db") && networks.equals(List.of(network))
+                    ? List.of(Ip.parse("127.83.3.9"))
+                    : List.of());
     start(
         me ->
             found.complete(
@@ -399,12 +392,11 @@ class JvmRuntimeTest {
   void taskSpeaksForItsOwnHealth() throws Exception {
     CompletableFuture<JvmTask> inside = new CompletableFuture<>();
     Container container =
-        start(
-            task -> {
-              task.health("ready", () -> false);
-              inside.complete(task);
-              task.awaitStop();
-            });
+        start(task -> {
+          task.health("ready", () -> false);
+          inside.complete(task);
+          task.awaitStop();
+        });
     JvmTask task = await(inside);
 
     assertThat(await(container.probe(new Probe.Callback("ready"), LONG)).healthy()).isFalse();

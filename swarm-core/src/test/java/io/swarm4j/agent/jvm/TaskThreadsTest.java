@@ -94,17 +94,16 @@ class TaskThreadsTest {
   private Container run(JvmImage begin, End end) throws Exception {
     CountDownLatch begun = new CountDownLatch(1);
     Container container =
-        start(
-            task -> {
-              begin.run(task);
-              begun.countDown();
-              switch (end) {
-                case STOP, KILL -> task.awaitStop();
-                case CRASH -> throw new IllegalStateException("crash");
-                case EXIT -> task.exit(3);
-                case RETURN -> {}
-              }
-            });
+        start(task -> {
+          begin.run(task);
+          begun.countDown();
+          switch (end) {
+            case STOP, KILL -> task.awaitStop();
+            case CRASH -> throw new IllegalStateException("crash");
+            case EXIT -> task.exit(3);
+            case RETURN -> {}
+          }
+        });
     begun.await();
     if (end == End.STOP || end == End.KILL) {
       container.stop(Duration.ofSeconds(end == End.STOP ? 30 : 0));
@@ -479,21 +478,20 @@ class TaskThreadsTest {
     AtomicBoolean saved = new AtomicBoolean();
     CompletableFuture<Boolean> closed = new CompletableFuture<>();
     Container container =
-        start(
-            task -> {
-              task.own(() -> closed.complete(true));
-              if (way.equals("hook")) {
-                task.onStop(() -> saved.set(true));
-              }
-              note();
-              while (way.equals("stopping") && !task.stopping()) {
-                Thread.onSpinWait();
-              }
-              if (!way.equals("stopping")) {
-                task.awaitStop();
-              }
-              saved.set(true);
-            });
+        start(task -> {
+          task.own(() -> closed.complete(true));
+          if (way.equals("hook")) {
+            task.onStop(() -> saved.set(true));
+          }
+          note();
+          while (way.equals("stopping") && !task.stopping()) {
+            Thread.onSpinWait();
+          }
+          if (!way.equals("stopping")) {
+            task.awaitStop();
+          }
+          saved.set(true);
+        });
     await(worker);
 
     await(container.signal("KILL"));
@@ -522,17 +520,16 @@ class TaskThreadsTest {
           }
         };
     Container container =
-        start(
-            task -> {
-              task.spawn(compute).join();
-              new Thread(
-                      () -> {
-                        compute.run();
-                        ignoreInterrupts();
-                      })
-                  .start();
-              task.awaitStop();
-            });
+        start(task -> {
+          task.spawn(compute).join();
+          new Thread(
+                  () -> {
+                    compute.run();
+                    ignoreInterrupts();
+                  })
+              .start();
+          task.awaitStop();
+        });
     Thread plain = await(worker);
 
     assertThat(await(container.usage()).cpuNanos()).isGreaterThanOrEqualTo(2 * nanos);

@@ -168,13 +168,12 @@ final class FakeDisk implements Disk {
   public synchronized void rename(String from, String to) {
     operate();
     content(from);
-    changeDirectory(
-        names -> {
-          Content moved = names.remove(from);
-          if (moved != null) {
-            names.put(to, moved);
-          }
-        });
+    changeDirectory(names -> {
+      Content moved = names.remove(from);
+      if (moved != null) {
+        names.put(to, moved);
+      }
+    });
   }
 
   @Override

@@ -44,14 +44,13 @@ class HistoryRoomTest {
 
   @Test
   void writeThatAlsoFailsWithoutHistoryThrows() {
-    assertThatThrownBy(
-            () ->
-                HistoryRoom.write(
-                    state,
-                    directory,
-                    each -> {
-                      throw new IOException("the disk is full");
-                    }))
+    assertThatThrownBy(() ->
+            HistoryRoom.write(
+                state,
+                directory,
+                each -> {
+                  throw new IOException("the disk is full");
+                }))
         .hasMessage("the disk is full");
   }
 }

@@ -66,11 +66,10 @@ final class LogFileBench {
           int at = count++;
           long begin = System.nanoTime();
           log.append(1, PAYLOAD)
-              .whenComplete(
-                  (index, failed) -> {
-                    latencies[at] = System.nanoTime() - begin;
-                    free.release();
-                  });
+              .whenComplete((index, failed) -> {
+                latencies[at] = System.nanoTime() - begin;
+                free.release();
+              });
         }
         free.acquire(window);
         rates[sample] = count / ((System.nanoTime() - start) / 1e9);

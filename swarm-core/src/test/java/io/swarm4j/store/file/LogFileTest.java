@@ -129,11 +129,10 @@ class LogFileTest {
       for (int i = 0; i < 200; i++) {
         CompletableFuture<Long> done = new CompletableFuture<>();
         all.add(
-            done.thenAccept(
-                index -> {
-                  order.add(index);
-                  runners.add(Thread.currentThread());
-                }));
+            done.thenAccept(index -> {
+              order.add(index);
+              runners.add(Thread.currentThread());
+            }));
         log.append(1, bytes("record " + i), done);
       }
       for (CompletableFuture<Void> each : all) {
@@ -156,21 +155,20 @@ class LogFileTest {
         CompletableFuture<Void> end = new CompletableFuture<>();
         ends.add(end);
         THREADS
-            .newThread(
-                () -> {
-                  List<CompletableFuture<Long>> indexes = new ArrayList<>();
-                  try {
-                    start.await();
-                    for (int i = 0; i < each; i++) {
-                      indexes.add(log.append(1, bytes(thread + ":" + i)).toCompletableFuture());
-                    }
-                    List<Long> got = indexes.stream().map(CompletableFuture::join).toList();
-                    assertThat(got).isSorted().doesNotHaveDuplicates();
-                    end.complete(null);
-                  } catch (Throwable failed) {
-                    end.completeExceptionally(failed);
-                  }
-                })
+            .newThread(() -> {
+              List<CompletableFuture<Long>> indexes = new ArrayList<>();
+              try {
+                start.await();
+                for (int i = 0; i < each; i++) {
+                  indexes.add(log.append(1, bytes(thread + ":" + i)).toCompletableFuture());
+                }
+                List<Long> got = indexes.stream().map(CompletableFuture::join).toList();
+                assertThat(got).isSorted().doesNotHaveDuplicates();
+                end.complete(null);
+              } catch (Throwable failed) {
+                end.completeExceptionally(failed);
+              }
+            })
             .start();
       }
       start.countDown();
@@ -241,15 +239,14 @@ class LogFileTest {
       await(log.append(1, bytes("a")));
       log.snapshot(1, 1, out -> out.write(bytes("one")));
       await(log.append(1, bytes("b")));
-      assertThatThrownBy(
-              () ->
-                  log.snapshot(
-                      2,
-                      1,
-                      out -> {
-                        out.write(bytes("tw"));
-                        throw new IllegalStateException("no more");
-                      }))
+      assertThatThrownBy(() ->
+              log.snapshot(
+                  2,
+                  1,
+                  out -> {
+                    out.write(bytes("tw"));
+                    throw new IllegalStateException("no more");
+                  }))
           .isInstanceOf(IllegalStateException.class);
       assertThat(files()).noneMatch(name -> name.endsWith(".tmp"));
     }
@@ -399,11 +396,10 @@ class LogFileTest {
     try (LogFile log = LogFile.open("disk", disk, options, THREADS, new Replayed())) {
       CountDownLatch inForce = new CountDownLatch(1);
       CountDownLatch goOn = new CountDownLatch(1);
-      disk.beforeForce(
-          () -> {
-            inForce.countDown();
-            awaitQuietly(goOn);
-          });
+      disk.beforeForce(() -> {
+        inForce.countDown();
+        awaitQuietly(goOn);
+      });
       log.append(1, bytes("alone"));
       inForce.await();
       List<CompletionStage<Long>> queued = new ArrayList<>();

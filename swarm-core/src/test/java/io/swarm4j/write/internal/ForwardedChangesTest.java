@@ -86,11 +86,10 @@ class ForwardedChangesTest {
   }
 
   private void delete(StoreObject object) {
-    run(
-        tx -> {
-          tx.delete(object.id());
-          return true;
-        });
+    run(tx -> {
+      tx.delete(object.id());
+      return true;
+    });
   }
 
   private Write request(Consumer<Transaction> work) {
@@ -175,9 +174,8 @@ class ForwardedChangesTest {
 
   @Test
   void requestMayWriteToAScopeThatItsBaseRevisionCreated() {
-    run(
-        tx ->
-            tx.put(new Scope(ids.scope(), Meta.NEW, "acme", ScopeQuota.NONE, tx.revision(), null)));
+    run(tx ->
+        tx.put(new Scope(ids.scope(), Meta.NEW, "acme", ScopeQuota.NONE, tx.revision(), null)));
 
     assertThat(receive(request(tx -> tx.in("acme").put(service("a")))).committed()).isNotNull();
   }
@@ -190,11 +188,10 @@ class ForwardedChangesTest {
     time.advance(Duration.ofSeconds(seconds));
 
     receive(
-        transaction(
-            tx -> {
-              tx.delete(id);
-              tx.put(note("a").withMeta(Meta.NEW.ownedBy(owns ? owner : null)));
-            }));
+        transaction(tx -> {
+          tx.delete(id);
+          tx.put(note("a").withMeta(Meta.NEW.ownedBy(owns ? owner : null)));
+        }));
 
     Meta meta = store.view().record(id).meta();
     assertThat(meta.createdAt()).isEqualTo(time.now());

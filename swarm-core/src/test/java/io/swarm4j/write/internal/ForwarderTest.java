@@ -235,12 +235,11 @@ class ForwarderTest {
     loop.close();
 
     assertThat(List.of(written, write()))
-        .allSatisfy(
-            each ->
-                assertThat(each)
-                    .failsWithin(Duration.ZERO)
-                    .withThrowableThat()
-                    .withMessageContaining("check whether the change took effect"));
+        .allSatisfy(each ->
+            assertThat(each)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining("check whether the change took effect"));
   }
 
   @Test
@@ -280,13 +279,12 @@ class ForwarderTest {
 
     assertThat(sent)
         .singleElement()
-        .satisfies(
-            write ->
-                assertThat(write.changes().authors())
-                    .map(Object::toString)
-                    .singleElement()
-                    .asString()
-                    .contains("ann"));
+        .satisfies(write ->
+            assertThat(write.changes().authors())
+                .map(Object::toString)
+                .singleElement()
+                .asString()
+                .contains("ann"));
   }
 
   @Test

@@ -151,12 +151,11 @@ public final class AllocationAudit {
     if (network != null) {
       loadPools(network);
     }
-    holders.forEach(
-        (claim, holder) -> {
-          if (claim instanceof Address address && address.network().equals(id)) {
-            checkInPool(address, holder, defect);
-          }
-        });
+    holders.forEach((claim, holder) -> {
+      if (claim instanceof Address address && address.network().equals(id)) {
+        checkInPool(address, holder, defect);
+      }
+    });
   }
 
   private void take(@Nullable StoreObject object, Consumer<String> defect) {

@@ -113,10 +113,9 @@ public final class AllocationCheck {
       networks.add(NetworkLookup.find(state.in(task.scope()), wish.network()));
     }
     return networks.stream()
-        .allMatch(
-            network ->
-                network != null
-                    && holdings.usage(network).stream().anyMatch(usage -> usage.free() > 0));
+        .allMatch(network ->
+            network != null
+                && holdings.usage(network).stream().anyMatch(usage -> usage.free() > 0));
   }
 
   /**
@@ -178,10 +177,9 @@ public final class AllocationCheck {
         && Stream.concat(
                 Stream.of(service.spec()), service.history().stream().map(SpecRevision::spec))
             .flatMap(spec -> spec.task().networks().stream())
-            .anyMatch(
-                wish ->
-                    held.getKey().equals(wish.address())
-                        && network.equals(
-                            NetworkLookup.find(state.in(service.scope()), wish.network())));
+            .anyMatch(wish ->
+                held.getKey().equals(wish.address())
+                    && network.equals(
+                        NetworkLookup.find(state.in(service.scope()), wish.network())));
   }
 }

@@ -105,13 +105,12 @@ final class AllocatorState {
       if (Holdings.isHolder(task)) {
         tasks
             .restore(task)
-            .forEach(
-                ip ->
-                    LOG.warn(
-                        "the stored address of a task is already in use or does not belong to its"
-                            + " network: task={} address={}",
-                        task.id(),
-                        ip));
+            .forEach(ip ->
+                LOG.warn(
+                    "the stored address of a task is already in use or does not belong to its"
+                        + " network: task={} address={}",
+                    task.id(),
+                    ip));
       }
       if (task.state() == TaskState.NEW) {
         newTasks.add(task.id());
@@ -120,25 +119,21 @@ final class AllocatorState {
     for (Node node : tx.nodes()) {
       nodes
           .restore(node)
-          .forEach(
-              ip ->
-                  LOG.warn(
-                      "the stored address of a node is already in use or does not belong to its"
-                          + " network: node={} address={}",
-                      node.id(),
-                      ip));
+          .forEach(ip ->
+              LOG.warn(
+                  "the stored address of a node is already in use or does not belong to its"
+                      + " network: node={} address={}",
+                  node.id(),
+                  ip));
       markDirty(node.id());
     }
     for (Service service : tx.services()) {
       if (Holdings.isHolder(tx, service)) {
         services
             .restore(tx, service)
-            .forEach(
-                defect ->
-                    LOG.warn(
-                        "the stored endpoint of service={} is inconsistent: {}",
-                        service.id(),
-                        defect));
+            .forEach(defect ->
+                LOG.warn(
+                    "the stored endpoint of service={} is inconsistent: {}", service.id(), defect));
       }
       if (!service.isRemoved()) {
         dirtyServices.add(service.id());
@@ -271,10 +266,8 @@ final class AllocatorState {
     if (before == null && after.spec().ingress()) {
       tx.services().stream()
           .filter(service -> !service.isRemoved())
-          .filter(
-              service ->
-                  !service.scope().isEmpty()
-                      || NetworkLookup.publishesIngress(service.stable().spec()))
+          .filter(service ->
+              !service.scope().isEmpty() || NetworkLookup.publishesIngress(service.stable().spec()))
           .forEach(service -> dirtyServices.add(service.id()));
     }
     waiters.freed(after.id());

@@ -115,12 +115,11 @@ final class FrontendCache {
       outdated.clear();
       return new Selection(true, endpoints.frontends(), List.of());
     }
-    losable.forEach(
-        (service, ips) -> {
-          if (!ips.stream().allMatch(held)) {
-            invalidate(service);
-          }
-        });
+    losable.forEach((service, ips) -> {
+      if (!ips.stream().allMatch(held)) {
+        invalidate(service);
+      }
+    });
     invalidateRivalsForHostPorts(endpoints);
     List<ServiceFrontend> places = new ArrayList<>();
     List<Frontend> replaced = new ArrayList<>();

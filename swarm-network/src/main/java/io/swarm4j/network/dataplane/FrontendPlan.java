@@ -205,15 +205,14 @@ public final class FrontendPlan {
     ServiceBalancing how = balancing(view, place.service());
     if (how.options().sameNodeFirst() && isOpenOnAllNodes(place) && apart) {
       NodeId here = firstLocalNode();
-      addresses.forEach(
-          (node, address) -> {
-            List<InetSocketAddress> binds = new ArrayList<>();
-            binds.add(socket(address, place.port()));
-            if (node.equals(here)) {
-              binds.addAll(outside(place));
-            }
-            frontends.add(frontend(place, how, binds, node));
-          });
+      addresses.forEach((node, address) -> {
+        List<InetSocketAddress> binds = new ArrayList<>();
+        binds.add(socket(address, place.port()));
+        if (node.equals(here)) {
+          binds.addAll(outside(place));
+        }
+        frontends.add(frontend(place, how, binds, node));
+      });
       if (localhost) {
         frontends.add(frontend(place, how, List.of(socket(LOCALHOST, place.port())), null));
       }
@@ -602,10 +601,8 @@ public final class FrontendPlan {
     places.addAll(present.keySet());
     return places.stream()
         .filter(place -> !Objects.equals(wanted.get(place), present.get(place)))
-        .map(
-            place ->
-                new Difference(
-                    place, wanted.getOrDefault(place, ""), present.getOrDefault(place, "")))
+        .map(place ->
+            new Difference(place, wanted.getOrDefault(place, ""), present.getOrDefault(place, "")))
         .toList();
   }
 

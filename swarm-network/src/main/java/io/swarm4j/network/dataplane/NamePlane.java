@@ -127,15 +127,13 @@ final class NamePlane implements AutoCloseable {
     Map<NetworkId, InetSocketAddress> actual = new TreeMap<>(open);
     List<Difference> found = new ArrayList<>();
     gateways(state)
-        .forEach(
-            (gateway, network) -> {
-              if (actual.remove(network) == null) {
-                found.add(new Difference("name server of network " + network, "" + gateway, ""));
-              }
-            });
-    actual.forEach(
-        (network, address) ->
-            found.add(new Difference("name server of network " + network, "", "" + address)));
+        .forEach((gateway, network) -> {
+          if (actual.remove(network) == null) {
+            found.add(new Difference("name server of network " + network, "" + gateway, ""));
+          }
+        });
+    actual.forEach((network, address) ->
+        found.add(new Difference("name server of network " + network, "", "" + address)));
     return found;
   }
 
@@ -169,14 +167,13 @@ final class NamePlane implements AutoCloseable {
       server = listening;
     }
     Map<InetSocketAddress, List<NetworkId>> addresses = new LinkedHashMap<>();
-    gateways.forEach(
-        (gateway, network) -> {
-          InetSocketAddress usual = at(gateway, ResolvConf.PORT);
-          addresses.put(usual, List.of(network));
-          if (refused.contains(usual)) {
-            addresses.put(at(gateway, OTHER_PORT), List.of(network));
-          }
-        });
+    gateways.forEach((gateway, network) -> {
+      InetSocketAddress usual = at(gateway, ResolvConf.PORT);
+      addresses.put(usual, List.of(network));
+      if (refused.contains(usual)) {
+        addresses.put(at(gateway, OTHER_PORT), List.of(network));
+      }
+    });
     settled =
         listening
             .listen(addresses)
@@ -191,14 +188,13 @@ final class NamePlane implements AutoCloseable {
 
   private void opened(Map<Ip, NetworkId> gateways, DnsServer.Listening result) {
     Map<NetworkId, InetSocketAddress> now = new TreeMap<>();
-    gateways.forEach(
-        (gateway, network) -> {
-          InetSocketAddress usual = result.open().get(at(gateway, ResolvConf.PORT));
-          InetSocketAddress other = result.open().get(at(gateway, OTHER_PORT));
-          if (usual != null || other != null) {
-            now.put(network, usual != null ? usual : other);
-          }
-        });
+    gateways.forEach((gateway, network) -> {
+      InetSocketAddress usual = result.open().get(at(gateway, ResolvConf.PORT));
+      InetSocketAddress other = result.open().get(at(gateway, OTHER_PORT));
+      if (usual != null || other != null) {
+        now.put(network, usual != null ? usual : other);
+      }
+    });
     open = Map.copyOf(now);
     Set<InetSocketAddress> before = Set.copyOf(refused);
     refused.clear();

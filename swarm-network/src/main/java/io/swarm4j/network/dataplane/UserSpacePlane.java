@@ -195,12 +195,11 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     feed.follow(
         start.revision(),
         loop,
-        listener(
-            () -> {
-              View now = views.get();
-              reset(now);
-              followFrom(views, feed, now);
-            }));
+        listener(() -> {
+          View now = views.get();
+          reset(now);
+          followFrom(views, feed, now);
+        }));
   }
 
   /**
@@ -291,36 +290,33 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     applying = true;
     submitted = Math.max(submitted, revision);
     submit(balancer, submitted, plan)
-        .whenComplete(
-            (result, failure) ->
-                loop.execute(
-                    () -> {
-                      applying = false;
-                      if (failure == null) {
+        .whenComplete((result, failure) ->
+            loop.execute(() -> {
+              applying = false;
+              if (failure == null) {
 
-                        plan.retryLater(result.bindFailures(), cache);
-                        plan.opened(result.listening());
-                        inForce(revision, plan.problems(result.bindFailures()));
-                      } else if (!closed) {
-                        LOG.error(
-                            "the balancer could not apply the configuration of revision {}",
-                            revision,
-                            failure);
-                        failed(revision, "the balancer failed: " + failure);
-                      }
-                      apply();
-                    }));
+                plan.retryLater(result.bindFailures(), cache);
+                plan.opened(result.listening());
+                inForce(revision, plan.problems(result.bindFailures()));
+              } else if (!closed) {
+                LOG.error(
+                    "the balancer could not apply the configuration of revision {}",
+                    revision,
+                    failure);
+                failed(revision, "the balancer failed: " + failure);
+              }
+              apply();
+            }));
   }
 
   private static CompletionStage<Applied> submit(
       Balancer target, long revision, FrontendPlan plan) {
     return CompletableFuture.completedFuture(plan.frontends())
         .thenApply(frontends -> new BalancerConfig(revision, frontends))
-        .thenCompose(
-            config ->
-                plan.isWhole()
-                    ? target.apply(config)
-                    : PartialUpdates.of(target).replace(plan.replaced(), config));
+        .thenCompose(config ->
+            plan.isWhole()
+                ? target.apply(config)
+                : PartialUpdates.of(target).replace(plan.replaced(), config));
   }
 
   /** Reports all published ports as closed, and makes the next plan whole. */
@@ -339,13 +335,12 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
 
   private void inForce(long revision, List<ClosedPort> newProblems) {
     if (!newProblems.equals(problems)) {
-      newProblems.forEach(
-          closed ->
-              LOG.warn(
-                  "service {} is not reachable at {}: {}",
-                  closed.service(),
-                  closed.address(),
-                  closed.cause()));
+      newProblems.forEach(closed ->
+          LOG.warn(
+              "service {} is not reachable at {}: {}",
+              closed.service(),
+              closed.address(),
+              closed.cause()));
       problems = newProblems;
     }
     if (!newProblems.isEmpty() && !retrying) {
@@ -357,14 +352,13 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
       settling.forEach(done -> done.complete(null));
       settling.clear();
     }
-    revisionWaiters.removeIf(
-        spectator -> {
-          if (spectator.revision() > revision) {
-            return false;
-          }
-          spectator.done().complete(null);
-          return true;
-        });
+    revisionWaiters.removeIf(spectator -> {
+      if (spectator.revision() > revision) {
+        return false;
+      }
+      spectator.done().complete(null);
+      return true;
+    });
     for (int i = 0; i < waiting.size(); i++) {
       if (waiting.get(i).revision() <= revision) {
         drain(waiting.remove(i--));
@@ -381,16 +375,14 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     balancer
         .drained(
             task.toString(), FrontendPlan.balancing(view, withdrawn.task().serviceId()).drain())
-        .whenComplete(
-            (drained, failure) ->
-                loop.execute(
-                    () -> {
-                      if (!Boolean.TRUE.equals(drained)) {
-                        lingering.add(task);
-                        cutIfEnded(task);
-                      }
-                      withdrawn.done().complete(null);
-                    }));
+        .whenComplete((drained, failure) ->
+            loop.execute(() -> {
+              if (!Boolean.TRUE.equals(drained)) {
+                lingering.add(task);
+                cutIfEnded(task);
+              }
+              withdrawn.done().complete(null);
+            }));
   }
 
   /**
@@ -412,28 +404,27 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<Void> done = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          Waiting entry = new Waiting(task, revision, done);
-          if (closed) {
-            done.complete(null);
-          } else if (revision <= applied) {
-            drain(entry);
-          } else {
-            waiting.add(entry);
-            loop.schedule(
-                APPLY_TIMEOUT,
-                () -> {
-                  if (waiting.remove(entry)) {
-                    LOG.warn(
-                        "task {} will be stopped although the balancer has not confirmed in time"
-                            + " that it sends no new connections to the task",
-                        task.id());
-                    done.complete(null);
-                  }
-                });
-          }
-        });
+    loop.execute(() -> {
+      Waiting entry = new Waiting(task, revision, done);
+      if (closed) {
+        done.complete(null);
+      } else if (revision <= applied) {
+        drain(entry);
+      } else {
+        waiting.add(entry);
+        loop.schedule(
+            APPLY_TIMEOUT,
+            () -> {
+              if (waiting.remove(entry)) {
+                LOG.warn(
+                    "task {} will be stopped although the balancer has not confirmed in time"
+                        + " that it sends no new connections to the task",
+                    task.id());
+                done.complete(null);
+              }
+            });
+      }
+    });
     return done;
   }
 
@@ -463,15 +454,14 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
       done.complete(null);
       return done;
     }
-    loop.execute(
-        () -> {
-          if (revision <= applied || closed) {
-            done.complete(null);
-          } else {
-            revisionWaiters.add(new RevisionWaiter(revision, done));
-            loop.schedule(APPLY_TIMEOUT, () -> done.complete(null));
-          }
-        });
+    loop.execute(() -> {
+      if (revision <= applied || closed) {
+        done.complete(null);
+      } else {
+        revisionWaiters.add(new RevisionWaiter(revision, done));
+        loop.schedule(APPLY_TIMEOUT, () -> done.complete(null));
+      }
+    });
     return done;
   }
 
@@ -514,11 +504,10 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
         FrontendPlan.of(intended, EndpointTable.of(intended), machine, halted, down).frontends();
     CompletionStage<List<Serving>> serving =
         balancer == null ? CompletableFuture.completedFuture(List.of()) : balancer.serving();
-    return serving.thenApply(
-        open -> {
-          found.addAll(FrontendPlan.differences(frontends, open));
-          return found;
-        });
+    return serving.thenApply(open -> {
+      found.addAll(FrontendPlan.differences(frontends, open));
+      return found;
+    });
   }
 
   /**
@@ -530,23 +519,21 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
    */
   public CompletionStage<@Nullable Void> setHalted(NodeId node, boolean isHalted) {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          dirty |= isHalted ? halted.add(node) : halted.remove(node);
-          settling.add(done);
-          apply();
-        });
+    loop.execute(() -> {
+      dirty |= isHalted ? halted.add(node) : halted.remove(node);
+      settling.add(done);
+      apply();
+    });
     return done;
   }
 
   private CompletionStage<@Nullable Void> closeOnly(Function<View, Set<ServiceId>> services) {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          outages = services;
-          settling.add(done);
-          apply();
-        });
+    loop.execute(() -> {
+      outages = services;
+      settling.add(done);
+      apply();
+    });
     return done;
   }
 
@@ -583,9 +570,8 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     return present == null
         ? List.of()
         : present.takeConnections(all).stream()
-            .map(
-                its ->
-                    Sample.ofConnections(TaskId.parse(its.backend()), its.open(), its.accepted()))
+            .map(its ->
+                Sample.ofConnections(TaskId.parse(its.backend()), its.open(), its.accepted()))
             .toList();
   }
 
@@ -603,15 +589,14 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   public void close() {
     closed = true;
     CompletableFuture<@Nullable Balancer> last = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          waiting.forEach(entry -> entry.done().complete(null));
-          waiting.clear();
-          revisionWaiters.forEach(spectator -> spectator.done().complete(null));
-          settling.forEach(done -> done.complete(null));
-          names.close();
-          last.complete(balancer);
-        });
+    loop.execute(() -> {
+      waiting.forEach(entry -> entry.done().complete(null));
+      waiting.clear();
+      revisionWaiters.forEach(spectator -> spectator.done().complete(null));
+      settling.forEach(done -> done.complete(null));
+      names.close();
+      last.complete(balancer);
+    });
     try {
       Balancer open = last.get(CLOSE_SECONDS, TimeUnit.SECONDS);
       if (open != null) {

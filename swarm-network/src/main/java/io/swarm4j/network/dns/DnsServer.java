@@ -91,11 +91,10 @@ public final class DnsServer implements AutoCloseable {
     Runnable first = builder.first;
     ThreadFactory made =
         work ->
-            threads.newThread(
-                () -> {
-                  first.run();
-                  work.run();
-                });
+            threads.newThread(() -> {
+              first.run();
+              work.run();
+            });
     loop = new SingleThreadIoEventLoop(null, made, NioIoHandler.newFactory());
     holders = builder.holders;
     askers = builder.askers;
@@ -177,14 +176,13 @@ public final class DnsServer implements AutoCloseable {
       Map<InetSocketAddress, List<NetworkId>> wanted, CompletableFuture<Listening> result) {
     bound
         .entrySet()
-        .removeIf(
-            entry -> {
-              boolean surplus = !wanted.containsKey(entry.getKey());
-              if (surplus) {
-                entry.getValue().close();
-              }
-              return surplus;
-            });
+        .removeIf(entry -> {
+          boolean surplus = !wanted.containsKey(entry.getKey());
+          if (surplus) {
+            entry.getValue().close();
+          }
+          return surplus;
+        });
     List<Failure> failures = new ArrayList<>();
     CompletableFuture<?> opened = CompletableFuture.completedFuture(null);
     for (Map.Entry<InetSocketAddress, List<NetworkId>> entry : wanted.entrySet()) {
@@ -197,12 +195,11 @@ public final class DnsServer implements AutoCloseable {
                 done -> open(entry.getKey(), entry.getValue(), failures, MAX_PORTS_TRIED));
       }
     }
-    return opened.thenRun(
-        () -> {
-          Map<InetSocketAddress, InetSocketAddress> open = new LinkedHashMap<>();
-          bound.forEach((asked, socket) -> open.put(asked, socket.actual));
-          result.complete(new Listening(open, failures));
-        });
+    return opened.thenRun(() -> {
+      Map<InetSocketAddress, InetSocketAddress> open = new LinkedHashMap<>();
+      bound.forEach((asked, socket) -> open.put(asked, socket.actual));
+      result.complete(new Listening(open, failures));
+    });
   }
 
   private CompletableFuture<?> open(
@@ -257,12 +254,11 @@ public final class DnsServer implements AutoCloseable {
     if (!closed) {
       closed = true;
       try {
-        loop.execute(
-            () -> {
-              bound.values().forEach(Bound::close);
-              bound.clear();
-              udpForwarder.close();
-            });
+        loop.execute(() -> {
+          bound.values().forEach(Bound::close);
+          bound.clear();
+          udpForwarder.close();
+        });
       } catch (RejectedExecutionException e) {
         // Ignores the rejection, because another thread has already shut down the loop.
       }

@@ -85,11 +85,10 @@ final class QueryHandler {
     Callbacks.whenComplete(
         ready,
         (done, failure) ->
-            loop.execute(
-                () -> {
-                  postponed--;
-                  later.accept(copy);
-                }));
+            loop.execute(() -> {
+              postponed--;
+              later.accept(copy);
+            }));
     return true;
   }
 

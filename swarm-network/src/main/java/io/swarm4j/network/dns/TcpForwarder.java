@@ -76,16 +76,15 @@ final class TcpForwarder {
     }
     List<InetSocketAddress> others = servers.subList(1, servers.size());
     ReplyHandler dialogue =
-        new ReplyHandler(
-            reply -> {
-              if (reply.length == 0) {
-                ask(others, query, declined, whenDone);
-              } else if (Upstreams.declines(reply)) {
-                ask(others, query, reply, whenDone);
-              } else {
-                whenDone.accept(reply);
-              }
-            });
+        new ReplyHandler(reply -> {
+          if (reply.length == 0) {
+            ask(others, query, declined, whenDone);
+          } else if (Upstreams.declines(reply)) {
+            ask(others, query, reply, whenDone);
+          } else {
+            whenDone.accept(reply);
+          }
+        });
     ChannelFuture connected =
         new Bootstrap()
             .group(loop)

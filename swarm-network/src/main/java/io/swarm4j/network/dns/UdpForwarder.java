@@ -197,16 +197,15 @@ final class UdpForwarder implements AutoCloseable {
     List<InetSocketAddress> asked = upstreams.now();
     sockets
         .entrySet()
-        .removeIf(
-            entry -> {
-              boolean unused =
-                  !asked.contains(entry.getKey())
-                      && entry.getValue().stream().allMatch(UpstreamSocket::isIdle);
-              if (unused) {
-                entry.getValue().forEach(UpstreamSocket::close);
-              }
-              return unused;
-            });
+        .removeIf(entry -> {
+          boolean unused =
+              !asked.contains(entry.getKey())
+                  && entry.getValue().stream().allMatch(UpstreamSocket::isIdle);
+          if (unused) {
+            entry.getValue().forEach(UpstreamSocket::close);
+          }
+          return unused;
+        });
   }
 
   @Override

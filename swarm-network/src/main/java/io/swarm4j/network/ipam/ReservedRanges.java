@@ -38,13 +38,12 @@ public final class ReservedRanges {
   public static List<Fault> check(Subnet subnet, String path) {
     return ALL.stream()
         .filter(reserved -> reserved.range.overlaps(subnet))
-        .map(
-            reserved ->
-                new Fault(
-                    Fault.Code.INVALID,
-                    path,
-                    subnet.toString(),
-                    "a range outside of " + reserved.range + ", which " + reserved.meaning))
+        .map(reserved ->
+            new Fault(
+                Fault.Code.INVALID,
+                path,
+                subnet.toString(),
+                "a range outside of " + reserved.range + ", which " + reserved.meaning))
         .toList();
   }
 }

@@ -47,11 +47,10 @@ final class Acceptor implements Watcher {
    */
   CompletableFuture<Void> stop() {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          watch.cancel();
-          loop.closeLater(() -> stopped.complete(null));
-        });
+    loop.execute(() -> {
+      watch.cancel();
+      loop.closeLater(() -> stopped.complete(null));
+    });
     return stopped;
   }
 

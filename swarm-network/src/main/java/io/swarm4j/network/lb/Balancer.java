@@ -104,14 +104,13 @@ public final class Balancer implements AutoCloseable {
   private CompletionStage<Applied> request(Consumer<CompletableFuture<Applied>> submit) {
     CompletableFuture<Applied> result = new CompletableFuture<>();
     try {
-      control.execute(
-          () -> {
-            if (closed) {
-              result.completeExceptionally(closedException());
-            } else {
-              submit.accept(result);
-            }
-          });
+      control.execute(() -> {
+        if (closed) {
+          result.completeExceptionally(closedException());
+        } else {
+          submit.accept(result);
+        }
+      });
     } catch (RejectedExecutionException e) {
       result.completeExceptionally(closedException());
     }
@@ -140,11 +139,10 @@ public final class Balancer implements AutoCloseable {
     try {
       Future<?> timer =
           control.schedule(() -> idle.complete(false), deadline.toNanos(), TimeUnit.NANOSECONDS);
-      return idle.whenComplete(
-          (drained, failure) -> {
-            backend.forget(idle);
-            cancel(timer);
-          });
+      return idle.whenComplete((drained, failure) -> {
+        backend.forget(idle);
+        cancel(timer);
+      });
     } catch (RejectedExecutionException e) {
       idle.complete(true);
       return idle;

@@ -171,19 +171,18 @@ final class BalancerReconciler {
     List<BindFailure> failures = new ArrayList<>();
     return CompletableFuture.completedFuture(work)
         .thenApply(Supplier::get)
-        .thenCompose(
-            changes -> {
-              Map<Bind, FrontendState> wanted = route(changes);
-              return closeAllBut(wanted, changes.formerBinds)
-                  .thenComposeAsync(closed -> open(wanted, failures), control)
-                  .thenComposeAsync(opened -> barrier(), control)
-                  .thenApplyAsync(
-                      passed -> {
-                        forgetIdleBackends();
-                        return failures;
-                      },
-                      control);
-            });
+        .thenCompose(changes -> {
+          Map<Bind, FrontendState> wanted = route(changes);
+          return closeAllBut(wanted, changes.formerBinds)
+              .thenComposeAsync(closed -> open(wanted, failures), control)
+              .thenComposeAsync(opened -> barrier(), control)
+              .thenApplyAsync(
+                  passed -> {
+                    forgetIdleBackends();
+                    return failures;
+                  },
+                  control);
+        });
   }
 
   /** Returns the work that leads from the running state to the configuration. */
@@ -243,13 +242,12 @@ final class BalancerReconciler {
         wanted.put(Bind.of(frontend, address), state);
       }
     }
-    wanted.forEach(
-        (bind, state) -> {
-          BoundSocket listener = listeners.get(bind);
-          if (listener != null) {
-            listener.serve(state);
-          }
-        });
+    wanted.forEach((bind, state) -> {
+      BoundSocket listener = listeners.get(bind);
+      if (listener != null) {
+        listener.serve(state);
+      }
+    });
     for (String id : changes.formerFrontends) {
       FrontendState removed = kept.contains(id) ? null : frontends.remove(id);
       if (removed != null) {
@@ -275,21 +273,20 @@ final class BalancerReconciler {
   private CompletableFuture<Void> open(
       Map<Bind, FrontendState> wanted, List<BindFailure> failures) {
     List<CompletableFuture<Void>> openings = new ArrayList<>();
-    wanted.forEach(
-        (bind, frontend) -> {
-          if (!listeners.containsKey(bind)) {
-            try {
-              BoundSocket listener =
-                  bind.protocol == Protocol.UDP
-                      ? UdpListener.open(bind.address, frontend, loopFor(bind))
-                      : Listener.open(bind.address, frontend, loops);
-              listeners.put(bind, listener);
-              openings.add(listener.start());
-            } catch (IOException e) {
-              failures.add(new BindFailure(frontend.id(), bind.address, e));
-            }
-          }
-        });
+    wanted.forEach((bind, frontend) -> {
+      if (!listeners.containsKey(bind)) {
+        try {
+          BoundSocket listener =
+              bind.protocol == Protocol.UDP
+                  ? UdpListener.open(bind.address, frontend, loopFor(bind))
+                  : Listener.open(bind.address, frontend, loops);
+          listeners.put(bind, listener);
+          openings.add(listener.start());
+        } catch (IOException e) {
+          failures.add(new BindFailure(frontend.id(), bind.address, e));
+        }
+      }
+    });
     return all(openings);
   }
 
@@ -333,14 +330,12 @@ final class BalancerReconciler {
   List<BackendConnections> takeConnections(boolean all) {
     List<BackendConnections> taken = new ArrayList<>();
     if (all) {
-      backends.forEach(
-          (id, state) -> {
-            BackendConnections its =
-                new BackendConnections(id, state.active(), state.takeAccepted());
-            if (its.open() > 0 || its.accepted() > 0) {
-              taken.add(its);
-            }
-          });
+      backends.forEach((id, state) -> {
+        BackendConnections its = new BackendConnections(id, state.active(), state.takeAccepted());
+        if (its.open() > 0 || its.accepted() > 0) {
+          taken.add(its);
+        }
+      });
     }
     for (BackendConnections its = countsOfRemovedBackends.poll();
         its != null;

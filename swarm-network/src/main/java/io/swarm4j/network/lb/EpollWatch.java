@@ -43,11 +43,10 @@ final class EpollWatch extends Watch implements EpollIoHandle {
    */
   @Override
   void end(ProxyLoop loop, Closeable closeable) {
-    loop.closeLater(
-        () -> {
-          closeable.close();
-          cancel();
-        });
+    loop.closeLater(() -> {
+      closeable.close();
+      cancel();
+    });
   }
 
   @Override

@@ -75,17 +75,16 @@ final class UdpListener implements BoundSocket, Watcher {
   @Override
   public CompletableFuture<Void> stop() {
     CompletableFuture<Void> closed = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          loop.datagramListeners().remove(this);
-          List.copyOf(flows.values()).forEach(this::end);
-          watch.end(
-              loop,
-              () -> {
-                Sockets.closeQuietly(socket);
-                closed.complete(null);
-              });
-        });
+    loop.execute(() -> {
+      loop.datagramListeners().remove(this);
+      List.copyOf(flows.values()).forEach(this::end);
+      watch.end(
+          loop,
+          () -> {
+            Sockets.closeQuietly(socket);
+            closed.complete(null);
+          });
+    });
     return closed;
   }
 

@@ -69,12 +69,11 @@ final class AllocatorBench {
         operations,
         () -> {
           AddressAllocator addresses = open("10.0.0.0/8");
-          return timed(
-              () -> {
-                for (TaskId task : tasks) {
-                  addresses.allocate(NETWORK, task);
-                }
-              });
+          return timed(() -> {
+            for (TaskId task : tasks) {
+              addresses.allocate(NETWORK, task);
+            }
+          });
         });
     churn(16, 99);
     churn(12, 50);
@@ -96,13 +95,12 @@ final class AllocatorBench {
         "address: free one, allocate one, /" + prefix + " at " + percent + " %",
         2 * operations,
         () ->
-            timed(
-                () -> {
-                  for (int victim : victims) {
-                    addresses.release(NETWORK, ips[victim], holders[victim]);
-                    ips[victim] = addresses.allocate(NETWORK, holders[victim]).get(0);
-                  }
-                }));
+            timed(() -> {
+              for (int victim : victims) {
+                addresses.release(NETWORK, ips[victim], holders[victim]);
+                ips[victim] = addresses.allocate(NETWORK, holders[victim]).get(0);
+              }
+            }));
   }
 
   private static AddressAllocator open(String subnet) {
@@ -125,13 +123,12 @@ final class AllocatorBench {
         "port: free one, assign one, dynamic range at 99 %",
         2 * operations,
         () ->
-            timed(
-                () -> {
-                  for (int victim : victims) {
-                    ports.release(services[victim]);
-                    ports.assign(services[victim], wanted);
-                  }
-                }));
+            timed(() -> {
+              for (int victim : victims) {
+                ports.release(services[victim]);
+                ports.assign(services[victim], wanted);
+              }
+            }));
   }
 
   private void tasks(String what, ServiceSpec spec) {
@@ -185,16 +182,15 @@ final class AllocatorBench {
   private void names() {
     AllocatorFixture swarm = new AllocatorFixture();
     NetworkId backend = swarm.overlay("backend", "10.0.0.0/16").id();
-    swarm.run(
-        tx -> {
-          for (int i = 0; i < 10_000; i++) {
-            ServiceSpec spec =
-                AllocatorFixture.spec("s" + i, "backend")
-                    .withEndpoint(EndpointSpec.publish(PortSpec.ingress(1000 + i, 80)));
-            tx.put(Service.create(swarm.ids().service(), spec));
-          }
-          return null;
-        });
+    swarm.run(tx -> {
+      for (int i = 0; i < 10_000; i++) {
+        ServiceSpec spec =
+            AllocatorFixture.spec("s" + i, "backend")
+                .withEndpoint(EndpointSpec.publish(PortSpec.ingress(1000 + i, 80)));
+        tx.put(Service.create(swarm.ids().service(), spec));
+      }
+      return null;
+    });
     List<Service> services = swarm.view().services();
     List<Task> running = new ArrayList<>();
     for (Service service : services.subList(0, 1000)) {
@@ -206,12 +202,11 @@ final class AllocatorBench {
         "name: look-up among 10,000 services",
         operations,
         () ->
-            timed(
-                () -> {
-                  for (int i = 0; i < operations; i++) {
-                    discovery.resolve("s7", asker);
-                  }
-                }));
+            timed(() -> {
+              for (int i = 0; i < operations; i++) {
+                discovery.resolve("s7", asker);
+              }
+            }));
     Ids ids = new Ids(Chance.seeded(1));
     View[] views = new View[200];
     for (int i = 0; i < views.length; i++) {
@@ -224,12 +219,11 @@ final class AllocatorBench {
         "name: first look-up after a change of a task, 10,000 services",
         views.length,
         () ->
-            timed(
-                () -> {
-                  for (next[0] = 0; next[0] < views.length - 1; next[0]++) {
-                    live.resolve("tasks." + services.get(0).name(), asker);
-                  }
-                }));
+            timed(() -> {
+              for (next[0] = 0; next[0] < views.length - 1; next[0]++) {
+                live.resolve("tasks." + services.get(0).name(), asker);
+              }
+            }));
     EndpointTable table = EndpointTable.of(swarm.view());
     Task task = running.get(0);
     Change change =
@@ -238,12 +232,11 @@ final class AllocatorBench {
         "endpoint: change of one of 4 tasks, 10,000 services",
         10_000,
         () ->
-            timed(
-                () -> {
-                  for (int i = 0; i < 10_000; i++) {
-                    table.apply(List.of(change), swarm.view());
-                  }
-                }));
+            timed(() -> {
+              for (int i = 0; i < 10_000; i++) {
+                table.apply(List.of(change), swarm.view());
+              }
+            }));
   }
 
   private static long timed(Runnable work) {

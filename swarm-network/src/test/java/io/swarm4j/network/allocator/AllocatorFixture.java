@@ -183,17 +183,16 @@ public final class AllocatorFixture {
   /** Adds a ready worker. */
   public Node node(String hostname, String address) {
     NodeId id = ids.node();
-    run(
-        tx ->
-            tx.put(
-                new Node(
-                    id,
-                    Meta.NEW,
-                    new NodeSpec(null, Map.of(), NodeRole.WORKER, Availability.ACTIVE),
-                    NodeDescription.UNKNOWN.withHostname(hostname),
-                    new NodeStatus(NodeState.READY, "", address, tx.now()),
-                    NodeRole.WORKER,
-                    null)));
+    run(tx ->
+        tx.put(
+            new Node(
+                id,
+                Meta.NEW,
+                new NodeSpec(null, Map.of(), NodeRole.WORKER, Availability.ACTIVE),
+                NodeDescription.UNKNOWN.withHostname(hostname),
+                new NodeStatus(NodeState.READY, "", address, tx.now()),
+                NodeRole.WORKER,
+                null)));
     return view().node(id);
   }
 
@@ -213,11 +212,8 @@ public final class AllocatorFixture {
   }
 
   public Service update(Service service, ServiceSpec spec) {
-    run(
-        tx ->
-            tx.put(
-                tx.service(service.id())
-                    .withNewSpec(spec, 10, tx.specVersionsInUse(service.id()))));
+    run(tx ->
+        tx.put(tx.service(service.id()).withNewSpec(spec, 10, tx.specVersionsInUse(service.id()))));
     return view().service(service.id());
   }
 
@@ -228,14 +224,13 @@ public final class AllocatorFixture {
   /** Creates a task in each slot from {@code first} to {@code last}. */
   public List<Task> tasks(Service service, int first, int last) {
     List<TaskId> made = new ArrayList<>();
-    run(
-        tx -> {
-          Service now = tx.service(service.id());
-          for (int slot = first; slot <= last; slot++) {
-            made.add(tx.put(newTask(tx, now, slot)).id());
-          }
-          return null;
-        });
+    run(tx -> {
+      Service now = tx.service(service.id());
+      for (int slot = first; slot <= last; slot++) {
+        made.add(tx.put(newTask(tx, now, slot)).id());
+      }
+      return null;
+    });
     return made.stream().map(view()::task).toList();
   }
 
@@ -252,15 +247,14 @@ public final class AllocatorFixture {
 
   /** Sets a task's state, as its agent's report would. */
   public Task reach(Task task, TaskState state) {
-    run(
-        tx -> {
-          Task now = tx.task(task.id());
-          return tx.put(
-              now.with()
-                  .nodeId(now.nodeId() == null ? someNode(tx, now) : now.nodeId())
-                  .status(TaskStatus.of(state, tx.now(), state.text()))
-                  .build());
-        });
+    run(tx -> {
+      Task now = tx.task(task.id());
+      return tx.put(
+          now.with()
+              .nodeId(now.nodeId() == null ? someNode(tx, now) : now.nodeId())
+              .status(TaskStatus.of(state, tx.now(), state.text()))
+              .build());
+    });
     return view().task(task.id());
   }
 
@@ -272,11 +266,10 @@ public final class AllocatorFixture {
   }
 
   void forget(Node node) {
-    run(
-        tx -> {
-          tx.delete(node.id());
-          return null;
-        });
+    run(tx -> {
+      tx.delete(node.id());
+      return null;
+    });
   }
 
   public Task start(Task task) {
@@ -289,11 +282,10 @@ public final class AllocatorFixture {
   }
 
   public void delete(Task task) {
-    run(
-        tx -> {
-          tx.delete(task.id());
-          return null;
-        });
+    run(tx -> {
+      tx.delete(task.id());
+      return null;
+    });
   }
 
   /** Marks a service as removed, without deleting it from the store. */
@@ -302,19 +294,17 @@ public final class AllocatorFixture {
   }
 
   void forget(Service service) {
-    run(
-        tx -> {
-          tx.delete(service.id());
-          return null;
-        });
+    run(tx -> {
+      tx.delete(service.id());
+      return null;
+    });
   }
 
   void forget(Network network) {
-    run(
-        tx -> {
-          tx.delete(network.id());
-          return null;
-        });
+    run(tx -> {
+      tx.delete(network.id());
+      return null;
+    });
   }
 
   Network now(Network network) {

@@ -76,11 +76,10 @@ class AllocatorTest {
     Service service = swarm.service(ServiceSpec.of("web", "app"));
     Reason delay = new Reason.RestartDelay(java.time.Instant.EPOCH);
     Task task =
-        swarm.run(
-            tx -> {
-              Task fresh = swarm.newTask(tx, service, 1).withDesiredState(TaskState.READY);
-              return tx.put(fresh.withStatus(fresh.status().because(delay, "")));
-            });
+        swarm.run(tx -> {
+          Task fresh = swarm.newTask(tx, service, 1).withDesiredState(TaskState.READY);
+          return tx.put(fresh.withStatus(fresh.status().because(delay, "")));
+        });
     assertThat(swarm.now(task).state()).isEqualTo(TaskState.PENDING);
     assertThat(swarm.now(task).status().reason()).isEqualTo(delay);
   }
@@ -262,15 +261,13 @@ class AllocatorTest {
 
   @Test
   void aPortAdmittedByNumberIsNotGivenOutUnaskedInTheSameTurn() {
-    swarm.run(
-        tx -> {
-          tx.put(
-              Service.create(
-                  swarm.ids().service(), publishing(spec("open"), PortSpec.ingress(0, 80))));
-          return tx.put(
-              Service.create(
-                  swarm.ids().service(), publishing(spec("fixed"), PortSpec.ingress(30_000, 80))));
-        });
+    swarm.run(tx -> {
+      tx.put(
+          Service.create(swarm.ids().service(), publishing(spec("open"), PortSpec.ingress(0, 80))));
+      return tx.put(
+          Service.create(
+              swarm.ids().service(), publishing(spec("fixed"), PortSpec.ingress(30_000, 80))));
+    });
     assertThat(swarm.view().serviceNamed("open").endpoint().ports())
         .containsExactly(PortSpec.ingress(30_001, 80));
     assertThat(swarm.view().serviceNamed("fixed").endpoint().ports())
@@ -393,13 +390,12 @@ class AllocatorTest {
     Task waiting = swarm.task(service, 1);
     assertThat(waiting.state()).isEqualTo(TaskState.NEW);
 
-    swarm.run(
-        tx -> {
-          Network now = tx.network(network.id());
-          NetworkSpec wider =
-              now.spec().withPools(List.of(IpPool.of("10.0.9.0/30"), IpPool.of("10.0.10.0/24")));
-          return tx.put(new Network(now.id(), now.meta(), wider, now.pools(), now.vni()));
-        });
+    swarm.run(tx -> {
+      Network now = tx.network(network.id());
+      NetworkSpec wider =
+          now.spec().withPools(List.of(IpPool.of("10.0.9.0/30"), IpPool.of("10.0.10.0/24")));
+      return tx.put(new Network(now.id(), now.meta(), wider, now.pools(), now.vni()));
+    });
     assertThat(addresses(swarm.now(waiting))).containsExactly("10.0.10.2");
   }
 
@@ -454,12 +450,11 @@ class AllocatorTest {
   void aTaskThatComesAndGoesInOneTurnLeavesNothingBehind() {
     swarm.overlay("x", "10.0.9.0/24");
     Service service = swarm.service(spec("web", "x"));
-    swarm.run(
-        tx -> {
-          Task task = tx.put(swarm.newTask(tx, service, 1));
-          tx.delete(task.id());
-          return task;
-        });
+    swarm.run(tx -> {
+      Task task = tx.put(swarm.newTask(tx, service, 1));
+      tx.delete(task.id());
+      return task;
+    });
     assertThat(swarm.defects()).isEmpty();
   }
 
@@ -546,24 +541,22 @@ class AllocatorTest {
     Service service = swarm.service(spec("web", "x"));
     Task task = swarm.task(service, 1);
     AllocatorFixture broken = new AllocatorFixture();
-    broken.run(
-        tx -> {
-          tx.put(swarm.now(network));
-          tx.put(service);
-          tx.put(swarm.now(task));
-          return null;
-        });
+    broken.run(tx -> {
+      tx.put(swarm.now(network));
+      tx.put(service);
+      tx.put(swarm.now(task));
+      return null;
+    });
     assertThat(broken.followed()).isEmpty();
 
-    broken.run(
-        tx ->
-            tx.put(
-                swarm
-                    .now(task)
-                    .with()
-                    .id(broken.ids().task())
-                    .status(TaskStatus.of(TaskState.RUNNING, tx.now(), "started"))
-                    .build()));
+    broken.run(tx ->
+        tx.put(
+            swarm
+                .now(task)
+                .with()
+                .id(broken.ids().task())
+                .status(TaskStatus.of(TaskState.RUNNING, tx.now(), "started"))
+                .build()));
 
     assertThat(AllocationCheck.verify(broken.view()))
         .singleElement()
@@ -578,16 +571,14 @@ class AllocatorTest {
     broken.task(broken.service(spec("web", "x")), 1);
     assertThat(broken.defects()).isEmpty();
 
-    broken.run(
-        tx -> {
-          tx.delete(network.id());
-          return null;
-        });
+    broken.run(tx -> {
+      tx.delete(network.id());
+      return null;
+    });
 
     assertThat(broken.followed())
-        .anyMatch(
-            defect ->
-                defect.matches("address 10.0.9.3 .* is not a usable address of that network"));
+        .anyMatch(defect ->
+            defect.matches("address 10.0.9.3 .* is not a usable address of that network"));
   }
 
   @Test

@@ -41,22 +41,20 @@ class LanAllocationsTest {
     swarm.run(tx -> tx.put(new Network(swarm.ids().network(), Meta.NEW, LAN, List.of(), 0, true)));
     Service web = swarm.service(AllocatorFixture.spec("web", "lan"));
     Task lost = swarm.start(swarm.task(web, 1));
-    swarm.run(
-        tx -> {
-          Orphans.orphanAll(tx, node, "silent");
-          return null;
-        });
+    swarm.run(tx -> {
+      Orphans.orphanAll(tx, node, "silent");
+      return null;
+    });
 
     swarm.changeLeader();
     Task next = swarm.task(web, 1);
     assertThat(next.attachments()).isEmpty();
     assertThat(swarm.defects()).isEmpty();
 
-    swarm.run(
-        tx -> {
-          LanClaims.release(tx, node, lost.id()::equals);
-          return null;
-        });
+    swarm.run(tx -> {
+      LanClaims.release(tx, node, lost.id()::equals);
+      return null;
+    });
     assertThat(AllocatorFixture.addresses(swarm.now(next))).containsExactly("192.168.1.2");
     assertThat(swarm.defects()).isEmpty();
   }

@@ -67,11 +67,10 @@ class EndpointTableTest {
     List<Task> tasks = swarm.tasks(web, 1, 3);
     assertThat(frontends(Kind.PUBLISHED))
         .singleElement()
-        .satisfies(
-            frontend -> {
-              assertThat(frontend.id()).isEqualTo("published/TCP/5000");
-              assertThat(frontend.backends()).isEmpty();
-            });
+        .satisfies(frontend -> {
+          assertThat(frontend.id()).isEqualTo("published/TCP/5000");
+          assertThat(frontend.backends()).isEmpty();
+        });
 
     tasks.forEach(swarm::start);
     assertThat(targets(frontends(Kind.PUBLISHED).get(0)))
@@ -96,20 +95,19 @@ class EndpointTableTest {
     Service web = swarm.service(publishing(exposing(spec("web", "backend"), 8080), udp));
     Task first = swarm.start(swarm.task(web, 1));
     swarm.start(swarm.task(web, 2));
-    swarm.run(
-        tx -> {
-          TaskStatus status = tx.task(first.id()).status();
-          return tx.put(
-              tx.task(first.id())
-                  .withStatus(
-                      new TaskStatus(
-                          TaskState.RUNNING,
-                          tx.now(),
-                          status.message(),
-                          "",
-                          null,
-                          new ContainerStatus("c1", 1, null, List.of(9000)))));
-        });
+    swarm.run(tx -> {
+      TaskStatus status = tx.task(first.id()).status();
+      return tx.put(
+          tx.task(first.id())
+              .withStatus(
+                  new TaskStatus(
+                      TaskState.RUNNING,
+                      tx.now(),
+                      status.message(),
+                      "",
+                      null,
+                      new ContainerStatus("c1", 1, null, List.of(9000)))));
+    });
 
     assertThat(frontends(Kind.VIRTUAL))
         .extracting(frontend -> frontend.id().replaceAll("^virtual/\\w+/", ""))
@@ -130,14 +128,13 @@ class EndpointTableTest {
     Task task = swarm.start(swarm.task(web, 1));
     assertThat(frontends(Kind.HOST))
         .singleElement()
-        .satisfies(
-            frontend -> {
-              assertThat(frontend.node()).isEqualTo(new NodeId(0, 1));
-              assertThat(frontend.backends())
-                  .containsExactly(
-                      new Backend(
-                          task.id(), task.attachments().get(0).address(), 80, new NodeId(0, 1)));
-            });
+        .satisfies(frontend -> {
+          assertThat(frontend.node()).isEqualTo(new NodeId(0, 1));
+          assertThat(frontend.backends())
+              .containsExactly(
+                  new Backend(
+                      task.id(), task.attachments().get(0).address(), 80, new NodeId(0, 1)));
+        });
     assertThat(frontends(Kind.PUBLISHED)).isEmpty();
   }
 

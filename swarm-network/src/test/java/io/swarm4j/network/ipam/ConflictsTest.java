@@ -49,11 +49,10 @@ class ConflictsTest {
   })
   void aSubnetInAReservedRangeIsRefused(String subnet, String range) {
     assertThat(SubnetConflicts.check(swarm.view(), network("b", subnet), null, List.of()))
-        .anySatisfy(
-            fault -> {
-              assertThat(fault.path()).isEqualTo("pools[0].subnet");
-              assertThat(fault.accepted()).contains("outside of " + range);
-            });
+        .anySatisfy(fault -> {
+          assertThat(fault.path()).isEqualTo("pools[0].subnet");
+          assertThat(fault.accepted()).contains("outside of " + range);
+        });
   }
 
   @Test
@@ -64,12 +63,11 @@ class ConflictsTest {
 
     assertThat(SubnetConflicts.check(swarm.view(), network("b", "10.0.9.128/25"), null, routes))
         .singleElement()
-        .satisfies(
-            fault -> {
-              assertThat(fault.code()).isEqualTo(Fault.Code.IN_USE);
-              assertThat(fault.path()).isEqualTo("pools[0].subnet");
-              assertThat(fault.accepted()).contains("of network 'backend'");
-            });
+        .satisfies(fault -> {
+          assertThat(fault.code()).isEqualTo(Fault.Code.IN_USE);
+          assertThat(fault.path()).isEqualTo("pools[0].subnet");
+          assertThat(fault.accepted()).contains("of network 'backend'");
+        });
     assertThat(SubnetConflicts.check(swarm.view(), network("b", "10.0.2.0/24"), null, routes))
         .singleElement()
         .satisfies(fault -> assertThat(fault.accepted()).contains("a route outside the swarm"));

@@ -125,13 +125,11 @@ class BalancerLifecycleTest {
         .hasMessageContaining("'t1'");
     assertThatThrownBy(() -> Frontend.tcp("web", unresolved, List.of()))
         .hasMessageContaining("resolve");
-    assertThatThrownBy(
-            () ->
-                new BalancerConfig(
-                    1,
-                    List.of(
-                        Frontend.tcp("x", address, List.of()),
-                        Frontend.tcp("y", address, List.of()))))
+    assertThatThrownBy(() ->
+            new BalancerConfig(
+                1,
+                List.of(
+                    Frontend.tcp("x", address, List.of()), Frontend.tcp("y", address, List.of()))))
         .hasMessageContaining("'x'")
         .hasMessageContaining("frontends.y.binds")
         .hasMessageContaining("127.0.0.1:80");

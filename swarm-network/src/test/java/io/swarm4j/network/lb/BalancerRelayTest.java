@@ -142,15 +142,14 @@ class BalancerRelayTest {
                   "a", socket -> socket.getInputStream().transferTo(socket.getOutputStream())));
       try (Socket client = connect(fixture.web(server.backend()))) {
         CompletableFuture<Void> sending =
-            CompletableFuture.runAsync(
-                () -> {
-                  try {
-                    client.getOutputStream().write(data);
-                    client.shutdownOutput();
-                  } catch (IOException e) {
-                    throw new IllegalStateException(e);
-                  }
-                });
+            CompletableFuture.runAsync(() -> {
+              try {
+                client.getOutputStream().write(data);
+                client.shutdownOutput();
+              } catch (IOException e) {
+                throw new IllegalStateException(e);
+              }
+            });
         assertThat(crc(client.getInputStream())).isEqualTo(crc(data));
         sending.get(20, TimeUnit.SECONDS);
       }

@@ -88,10 +88,8 @@ class FrontendDifferenceTest {
       Frontend web = Frontend.tcp("web", ANY_PORT, List.of(backend(1)));
       fixture.apply(web, Frontend.tcp("owner", address, List.of()));
 
-      assertThatThrownBy(
-              () ->
-                  replace(
-                      fixture, List.of(web), List.of(Frontend.tcp("rival", address, List.of()))))
+      assertThatThrownBy(() ->
+              replace(fixture, List.of(web), List.of(Frontend.tcp("rival", address, List.of()))))
           .hasCauseInstanceOf(InvalidSpecException.class)
           .hasMessageContaining("frontend 'owner'");
       assertThatThrownBy(() -> replace(fixture, List.of(), List.of(web)))

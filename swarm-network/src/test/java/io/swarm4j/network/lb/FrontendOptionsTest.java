@@ -156,12 +156,11 @@ class FrontendOptionsTest {
       fixture
           .balancer()
           .apply(new BalancerConfig(9, List.of()))
-          .thenRun(
-              () -> {
-                go.countDown();
-                await(ended);
-                fixture.balancer().cut("a");
-              });
+          .thenRun(() -> {
+            go.countDown();
+            await(ended);
+            fixture.balancer().cut("a");
+          });
       assertThat(TestServer.readLine(client.getInputStream())).isEqualTo("last");
       assertThat(client.getInputStream().read()).isEqualTo(-1);
     }

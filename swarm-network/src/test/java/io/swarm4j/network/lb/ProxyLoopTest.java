@@ -87,10 +87,9 @@ class ProxyLoopTest {
       Watch watch = socket.watch(watcher);
       CompletableFuture.runAsync(() -> begin(watch), loop).get(30, TimeUnit.SECONDS);
 
-      loop.execute(
-          () -> {
-            Future<?> unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
-          });
+      loop.execute(() -> {
+        Future<?> unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+      });
 
       assertThat(loop.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
     }

@@ -19,12 +19,11 @@ final class TestServer implements AutoCloseable {
   private final String id;
   private final ServerSocket server;
   private final ExecutorService threads =
-      Executors.newCachedThreadPool(
-          work -> {
-            Thread thread = new Thread(work, "test-server");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(work -> {
+        Thread thread = new Thread(work, "test-server");
+        thread.setDaemon(true);
+        return thread;
+      });
   private final Set<Socket> open = ConcurrentHashMap.newKeySet();
   private final AtomicInteger served = new AtomicInteger();
 

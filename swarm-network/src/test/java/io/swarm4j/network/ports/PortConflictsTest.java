@@ -32,12 +32,11 @@ class PortConflictsTest {
             "port '5000' is already in use by service 'web' (" + web.id() + ") as an ingress port");
     assertThat(PortConflicts.check(swarm.view(), other, null))
         .singleElement()
-        .satisfies(
-            fault -> {
-              assertThat(fault.code()).isEqualTo(Fault.Code.IN_USE);
-              assertThat(fault.path()).isEqualTo("endpoint.ports[1].published");
-              assertThat(fault.value()).isEqualTo("5000");
-            });
+        .satisfies(fault -> {
+          assertThat(fault.code()).isEqualTo(Fault.Code.IN_USE);
+          assertThat(fault.path()).isEqualTo("endpoint.ports[1].published");
+          assertThat(fault.value()).isEqualTo("5000");
+        });
   }
 
   @Test

@@ -120,9 +120,8 @@ public final class BenchCommand implements Callable<Integer> {
    */
   static List<Benchmark> choose(List<String> names, boolean smallest) {
     return Stream.of(Benchmark.values())
-        .filter(
-            each ->
-                names.isEmpty() ? smallest || !each.isOnRequest() : names.contains(each.title()))
+        .filter(each ->
+            names.isEmpty() ? smallest || !each.isOnRequest() : names.contains(each.title()))
         .toList();
   }
 

@@ -68,9 +68,8 @@ final class CliBench {
   }
 
   private static void keep(Map<String, List<Double>> all, String suffix, Map<String, Double> more) {
-    more.forEach(
-        (command, millis) ->
-            all.computeIfAbsent(command + suffix, first -> new ArrayList<>()).add(millis));
+    more.forEach((command, millis) ->
+        all.computeIfAbsent(command + suffix, first -> new ArrayList<>()).add(millis));
   }
 
   private Measurement ratio(String command) {

@@ -48,15 +48,14 @@ record CommitLoad(double perSecond, double medianMicros, double p99Micros, doubl
       long start = System.nanoTime();
       target
           .put(i % KEYS, value)
-          .whenComplete(
-              (ok, failed) -> {
-                if (failed == null) {
-                  nanos[done.getAndIncrement()] = System.nanoTime() - start;
-                } else {
-                  failure.set(failed);
-                }
-                free.release();
-              });
+          .whenComplete((ok, failed) -> {
+            if (failed == null) {
+              nanos[done.getAndIncrement()] = System.nanoTime() - start;
+            } else {
+              failure.set(failed);
+            }
+            free.release();
+          });
     }
     free.acquireUninterruptibly(window);
     double took = (System.nanoTime() - begin) / 1e9;

@@ -177,11 +177,10 @@ final class DnsBench {
 
   private List<Measurement> measure(int samples) {
     contenders.forEach(this::sample);
-    contenders.forEach(
-        warm -> {
-          warm.perSecond.clear();
-          warm.cpuMicros.clear();
-        });
+    contenders.forEach(warm -> {
+      warm.perSecond.clear();
+      warm.cpuMicros.clear();
+    });
     List<Contender> order = new ArrayList<>(contenders);
     for (int i = 0; i < samples; i++) {
       Collections.shuffle(order, new Random(i));

@@ -62,12 +62,11 @@ final class EtcdClient implements AutoCloseable {
   /** Reads a key linearizably, which is etcd's default. The result fails if the key is missing. */
   CompletableFuture<?> get(byte[] key) {
     return call(RANGE, field(1, key))
-        .thenAccept(
-            reply -> {
-              if (number(reply, 4) != 1) {
-                throw new IllegalStateException("etcd did not find the key");
-              }
-            });
+        .thenAccept(reply -> {
+          if (number(reply, 4) != 1) {
+            throw new IllegalStateException("etcd did not find the key");
+          }
+        });
   }
 
   /** Creates a lease, and returns its id. Keys that are attached to a lease expire with it. */
@@ -86,38 +85,34 @@ final class EtcdClient implements AutoCloseable {
   CompletableFuture<?> putOnce(
       byte[] key, byte[] value, byte[] receipt, byte[] fingerprint, long lease) {
     byte[] isAbsent =
-        message(
-            out -> {
-              out.writeEnum(2, COMPARE_CREATE_REVISION);
-              out.writeByteArray(3, receipt);
-              out.writeInt64(5, 0);
-            });
+        message(out -> {
+          out.writeEnum(2, COMPARE_CREATE_REVISION);
+          out.writeByteArray(3, receipt);
+          out.writeInt64(5, 0);
+        });
     byte[] request =
-        message(
-            out -> {
-              out.writeByteArray(TXN_IF, isAbsent);
-              out.writeByteArray(TXN_THEN, field(OP_PUT, putRequest(key, value, 0)));
-              out.writeByteArray(TXN_THEN, field(OP_PUT, putRequest(receipt, fingerprint, lease)));
-              out.writeByteArray(TXN_ELSE, field(OP_RANGE, field(1, receipt)));
-            });
+        message(out -> {
+          out.writeByteArray(TXN_IF, isAbsent);
+          out.writeByteArray(TXN_THEN, field(OP_PUT, putRequest(key, value, 0)));
+          out.writeByteArray(TXN_THEN, field(OP_PUT, putRequest(receipt, fingerprint, lease)));
+          out.writeByteArray(TXN_ELSE, field(OP_RANGE, field(1, receipt)));
+        });
     return call(TXN, request)
-        .thenAccept(
-            reply -> {
-              if (number(reply, 2) == 0) {
-                throw new IllegalStateException("etcd found a receipt for a new request");
-              }
-            });
+        .thenAccept(reply -> {
+          if (number(reply, 2) == 0) {
+            throw new IllegalStateException("etcd found a receipt for a new request");
+          }
+        });
   }
 
   private static byte[] putRequest(byte[] key, byte[] value, long lease) {
-    return message(
-        out -> {
-          out.writeByteArray(1, key);
-          out.writeByteArray(2, value);
-          if (lease != 0) {
-            out.writeInt64(3, lease);
-          }
-        });
+    return message(out -> {
+      out.writeByteArray(1, key);
+      out.writeByteArray(2, value);
+      if (lease != 0) {
+        out.writeInt64(3, lease);
+      }
+    });
   }
 
   private interface Fields {

@@ -139,13 +139,12 @@ final class Fleet implements AutoCloseable {
       ManagerClient client, HostPort leader, JoinRequest request, int attempts) {
     return client
         .call(leader, NodeProtocol.JOIN, request, CALL)
-        .exceptionallyCompose(
-            failure ->
-                attempts > 1
-                        && failure instanceof ManagerClient.Refusal refusal
-                        && refusal.isTransient()
-                    ? request(client, leader, request, attempts - 1)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            attempts > 1
+                    && failure instanceof ManagerClient.Refusal refusal
+                    && refusal.isTransient()
+                ? request(client, leader, request, attempts - 1)
+                : CompletableFuture.failedFuture(failure));
   }
 
   private Agent agent(KeyPair key, Admission admission, String name, String address) {

@@ -103,11 +103,10 @@ final class HandoverBench {
     Thread.sleep(millis);
     double[] percent =
         IntStream.rangeClosed(1, MemberCluster.MEMBERS)
-            .mapToDouble(
-                member ->
-                    100.0
-                        * cluster.processorTime(member).minus(before.get(member - 1)).toMillis()
-                        / millis)
+            .mapToDouble(member ->
+                100.0
+                    * cluster.processorTime(member).minus(before.get(member - 1)).toMillis()
+                    / millis)
             .toArray();
     return new Measurement(
         "handover: idle, failover " + failover.toSeconds() + " s",

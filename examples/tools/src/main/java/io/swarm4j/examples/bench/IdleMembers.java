@@ -107,13 +107,12 @@ final class IdleMembers {
   private Measurement mean(String role, Metric metric, List<ProcessHandle> group) {
     double[] samples =
         IntStream.range(1, readings.size())
-            .mapToDouble(
-                end ->
-                    group.stream()
-                        .map(process -> between(process, end - 1, end))
-                        .mapToDouble(metric.value)
-                        .average()
-                        .orElseThrow())
+            .mapToDouble(end ->
+                group.stream()
+                    .map(process -> between(process, end - 1, end))
+                    .mapToDouble(metric.value)
+                    .average()
+                    .orElseThrow())
             .toArray();
     return new Measurement(
         "member: " + role + phase + ", " + metric.name, metric.unit, samples, false, NO_TARGET, "");
@@ -138,24 +137,22 @@ final class IdleMembers {
     Map<String, OfThread> byName = new HashMap<>();
     total
         .threads()
-        .forEach(
-            (id, thread) ->
-                byName.merge(
-                    VARIABLE.matcher(names.getOrDefault(id, thread.name())).replaceAll("N"),
-                    thread,
-                    OfThread::plus));
+        .forEach((id, thread) ->
+            byName.merge(
+                VARIABLE.matcher(names.getOrDefault(id, thread.name())).replaceAll("N"),
+                thread,
+                OfThread::plus));
     System.out.println(
         "member: threads of the idle " + role + " (% of a core, wake-ups per second)");
     byName.entrySet().stream()
         .filter(entry -> entry.getValue().wakeUps() > 0)
         .sorted(Comparator.comparingLong(entry -> -entry.getValue().cpuNanos()))
-        .forEach(
-            entry ->
-                System.out.printf(
-                    Locale.ROOT,
-                    "  %6.3f %7.1f  %s%n",
-                    100.0 * entry.getValue().cpuNanos() / total.nanos(),
-                    total.perSecond(entry.getValue().wakeUps()),
-                    entry.getKey()));
+        .forEach(entry ->
+            System.out.printf(
+                Locale.ROOT,
+                "  %6.3f %7.1f  %s%n",
+                100.0 * entry.getValue().cpuNanos() / total.nanos(),
+                total.perSecond(entry.getValue().wakeUps()),
+                entry.getKey()));
   }
 }

@@ -56,13 +56,11 @@ final class JvmUpdateBench {
         long round = i + 1L;
         long before = UpdateBench.cpu();
         names.stream()
-            .map(
-                name ->
-                    swarm
-                        .services()
-                        .updateAsync(
-                            name, spec -> spec.withTask(spec.task().withForceUpdate(round)))
-                        .toCompletableFuture())
+            .map(name ->
+                swarm
+                    .services()
+                    .updateAsync(name, spec -> spec.withTask(spec.task().withForceUpdate(round)))
+                    .toCompletableFuture())
             .toList()
             .forEach(CompletableFuture::join);
         await(swarm, names, started);

@@ -240,17 +240,16 @@ final class LossBench {
   }
 
   private void image(String image) {
-    each(
-        name ->
-            swarm
-                .services()
-                .update(
-                    name,
-                    spec ->
-                        spec.withTask(
-                            spec.task()
-                                .withForceUpdate(spec.task().forceUpdate() + 1)
-                                .withContainer(spec.task().container().withImage(image)))));
+    each(name ->
+        swarm
+            .services()
+            .update(
+                name,
+                spec ->
+                    spec.withTask(
+                        spec.task()
+                            .withForceUpdate(spec.task().forceUpdate() + 1)
+                            .withContainer(spec.task().container().withImage(image)))));
   }
 
   private void scale(int replicas) {

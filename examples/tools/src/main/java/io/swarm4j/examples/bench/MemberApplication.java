@@ -111,13 +111,12 @@ final class MemberApplication {
     return node.swarm()
         .transactAsync(id, tx -> tx.put(records, key, id))
         .toCompletableFuture()
-        .exceptionallyCompose(
-            failure ->
-                retries > 0
-                        && (failure instanceof UnavailableException
-                            || failure.getCause() instanceof UnavailableException)
-                    ? put(records, key, id, retries - 1)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            retries > 0
+                    && (failure instanceof UnavailableException
+                        || failure.getCause() instanceof UnavailableException)
+                ? put(records, key, id, retries - 1)
+                : CompletableFuture.failedFuture(failure));
   }
 
   static long liveHeap() {

@@ -143,13 +143,12 @@ final class NodeBench {
 
   private List<Measurement> figures() {
     List<Measurement> all = new ArrayList<>();
-    starts.forEach(
-        (name, nodes) -> {
-          double[] wall = nodes.stream().mapToDouble(InstalledNode::seconds).toArray();
-          double[] cpu = nodes.stream().mapToDouble(InstalledNode::cpuSeconds).toArray();
-          all.add(new Measurement(name, "s", wall, false, Measurement.NO_TARGET, ""));
-          all.add(new Measurement(name, "CPU s", cpu, false, Measurement.NO_TARGET, ""));
-        });
+    starts.forEach((name, nodes) -> {
+      double[] wall = nodes.stream().mapToDouble(InstalledNode::seconds).toArray();
+      double[] cpu = nodes.stream().mapToDouble(InstalledNode::cpuSeconds).toArray();
+      all.add(new Measurement(name, "s", wall, false, Measurement.NO_TARGET, ""));
+      all.add(new Measurement(name, "CPU s", cpu, false, Measurement.NO_TARGET, ""));
+    });
     return all;
   }
 }

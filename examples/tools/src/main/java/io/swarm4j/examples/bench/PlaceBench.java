@@ -212,11 +212,10 @@ final class PlaceBench {
     store.open();
     time.settle();
     CompletionStage<Integer> joined =
-        control.submit(
-            tx -> {
-              objects.stream().filter(Node.class::isInstance).forEach(tx::put);
-              return tx.size();
-            });
+        control.submit(tx -> {
+          objects.stream().filter(Node.class::isInstance).forEach(tx::put);
+          return tx.size();
+        });
     long begin = cpu();
     time.settle();
     double seconds = (cpu() - begin) / 1e9;

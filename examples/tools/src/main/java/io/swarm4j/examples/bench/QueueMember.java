@@ -59,11 +59,9 @@ final class QueueMember {
     return switch (words[0]) {
       case "troubles" -> String.join("; ", node.troubles());
       case "work" ->
-          workOff(
-              () ->
-                  fromClients(
-                      Integer.parseInt(words[1]),
-                      () -> node.swarm().jobs().enqueue(JOB, Map.of())));
+          workOff(() ->
+              fromClients(
+                  Integer.parseInt(words[1]), () -> node.swarm().jobs().enqueue(JOB, Map.of())));
       case "call" -> {
         fromClients(
             Integer.parseInt(words[1]), () -> node.swarm().jobs().call(JOB, Map.of(), TIMEOUT));

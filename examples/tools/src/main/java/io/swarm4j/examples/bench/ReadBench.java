@@ -92,10 +92,9 @@ final class ReadBench implements AutoCloseable {
                 .filter(node -> node.swarm().counts().leading() == atLeader)
                 .findFirst()
                 .orElseThrow());
-    return repeating(
-        () ->
-            CompletableFuture.supplyAsync(
-                () -> records.get("one"), window == 1 ? Runnable::run : readers));
+    return repeating(() ->
+        CompletableFuture.supplyAsync(
+            () -> records.get("one"), window == 1 ? Runnable::run : readers));
   }
 
   /** Returns a target that makes the same read for each operation of a {@link CommitLoad}. */

@@ -61,14 +61,13 @@ final class ScaleBench {
   static double measure(Swarm swarm, String service, int tasks) {
     CountDownLatch waiting = new CountDownLatch(tasks);
     AutoCloseable watch =
-        swarm.watch(
-            event -> {
-              if (event instanceof SwarmEvent.TaskChanged moved
-                  && moved.isTransition()
-                  && moved.after().state() == TaskState.RUNNING) {
-                waiting.countDown();
-              }
-            });
+        swarm.watch(event -> {
+          if (event instanceof SwarmEvent.TaskChanged moved
+              && moved.isTransition()
+              && moved.after().state() == TaskState.RUNNING) {
+            waiting.countDown();
+          }
+        });
     long begin = System.nanoTime();
     swarm.services().create(ServiceSpec.of(service, "sim").withReplicas(tasks));
     boolean all = await(waiting);

@@ -106,11 +106,10 @@ final class SessionsNode {
         node.swarm(),
         view ->
             view.tasksOf(updated.id()).stream()
-                .allMatch(
-                    task ->
-                        task.specVersion() == updated.specVersion()
-                            ? task.state() == TaskState.RUNNING
-                            : task.state().isTerminal()),
+                .allMatch(task ->
+                    task.specVersion() == updated.specVersion()
+                        ? task.state() == TaskState.RUNNING
+                        : task.state().isTerminal()),
         Duration.ofMinutes(1));
     return "";
   }

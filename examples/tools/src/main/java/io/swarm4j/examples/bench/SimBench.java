@@ -72,12 +72,11 @@ final class SimBench {
     for (int i = 0; i < samples; i++) {
       millis[i] = 1e3 * cpuSeconds(() -> aCase(1));
       thousand[i] =
-          cpuSeconds(
-              () -> {
-                for (int seed = 0; seed < extent.of(CASES, 2); seed++) {
-                  aCase(seed);
-                }
-              });
+          cpuSeconds(() -> {
+            for (int seed = 0; seed < extent.of(CASES, 2); seed++) {
+              aCase(seed);
+            }
+          });
     }
     return List.of(
         new Measurement("sim-case: deploy, kill, recover", "CPU ms", millis, false, 100, ""),

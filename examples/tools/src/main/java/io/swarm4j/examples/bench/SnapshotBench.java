@@ -47,11 +47,10 @@ final class SnapshotBench {
           CompletableFuture<Double> written = new CompletableFuture<>();
           Path file = folder.path().resolve("copy");
           time.newThreads("bench-snapshot")
-              .newThread(
-                  () -> {
-                    RaftRecovery.backup(manager.view(), file, UnlockKey.create(Chance.secure()));
-                    written.complete(seconds(start));
-                  })
+              .newThread(() -> {
+                RaftRecovery.backup(manager.view(), file, UnlockKey.create(Chance.secure()));
+                written.complete(seconds(start));
+              })
               .start();
           double longest = 0;
           while (!written.isDone()) {

@@ -49,22 +49,21 @@ final class Stopwatch {
    */
   List<Measurement> comparedWith(Stopwatch peer, double target) {
     List<Measurement> all = new ArrayList<>();
-    peer.samples.forEach(
-        (step, theirs) -> {
-          List<Sample> ours = Objects.requireNonNull(samples.get(step), step);
-          double[] ratios =
-              IntStream.range(0, ours.size())
-                  .mapToDouble(i -> ours.get(i).millis / theirs.get(i).millis)
-                  .toArray();
-          all.add(
-              new Measurement(
-                  step,
-                  "of " + peer.side + "'s",
-                  ratios,
-                  false,
-                  target,
-                  peer.medians(theirs) + ", " + medians(ours)));
-        });
+    peer.samples.forEach((step, theirs) -> {
+      List<Sample> ours = Objects.requireNonNull(samples.get(step), step);
+      double[] ratios =
+          IntStream.range(0, ours.size())
+              .mapToDouble(i -> ours.get(i).millis / theirs.get(i).millis)
+              .toArray();
+      all.add(
+          new Measurement(
+              step,
+              "of " + peer.side + "'s",
+              ratios,
+              false,
+              target,
+              peer.medians(theirs) + ", " + medians(ours)));
+    });
     return all;
   }
 

@@ -111,21 +111,19 @@ final class SwarmTarget implements CommitTarget {
     CompletableFuture<Void> done = new CompletableFuture<>();
     loops
         .get(index)
-        .execute(
-            () -> {
-              StoreTransaction tx = store.begin();
-              tx.put(config);
-              store
-                  .commit(tx)
-                  .whenComplete(
-                      (ok, failed) -> {
-                        if (failed == null) {
-                          done.complete(null);
-                        } else {
-                          done.completeExceptionally(failed);
-                        }
-                      });
-            });
+        .execute(() -> {
+          StoreTransaction tx = store.begin();
+          tx.put(config);
+          store
+              .commit(tx)
+              .whenComplete((ok, failed) -> {
+                if (failed == null) {
+                  done.complete(null);
+                } else {
+                  done.completeExceptionally(failed);
+                }
+              });
+        });
     return done;
   }
 

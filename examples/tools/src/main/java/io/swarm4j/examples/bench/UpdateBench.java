@@ -62,15 +62,14 @@ final class UpdateBench {
     CountDownLatch waiting = new CountDownLatch(tasks);
     long next = swarm.services().get("web").specVersion() + 1;
     AutoCloseable watch =
-        swarm.watch(
-            event -> {
-              if (event instanceof SwarmEvent.TaskChanged moved
-                  && moved.isTransition()
-                  && moved.after().state() == TaskState.RUNNING
-                  && moved.after().specVersion() == next) {
-                waiting.countDown();
-              }
-            });
+        swarm.watch(event -> {
+          if (event instanceof SwarmEvent.TaskChanged moved
+              && moved.isTransition()
+              && moved.after().state() == TaskState.RUNNING
+              && moved.after().specVersion() == next) {
+            waiting.countDown();
+          }
+        });
     long begin = System.nanoTime();
     swarm.services().update("web", spec -> spec.withTask(spec.task().withForceUpdate(next)));
     try (watch) {

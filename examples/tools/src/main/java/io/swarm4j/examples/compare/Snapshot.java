@@ -123,18 +123,16 @@ final class Snapshot {
         running.put(service, task);
       }
     }
-    states.forEach(
-        (service, all) ->
-            fields.put(
-                new Field("tasks", service, "Status"), all.stream().sorted().toList().toString()));
-    running.forEach(
-        (service, task) -> {
-          String id = task.at("/Status/ContainerStatus/ContainerID").asText();
-          JsonNode container = side.get("/containers/" + id + "/json");
-          add("task", service, "Spec", task.path("Spec"));
-          add("container", service, "Config", container.path("Config"));
-          add("container", service, "HostConfig", container.path("HostConfig"));
-        });
+    states.forEach((service, all) ->
+        fields.put(
+            new Field("tasks", service, "Status"), all.stream().sorted().toList().toString()));
+    running.forEach((service, task) -> {
+      String id = task.at("/Status/ContainerStatus/ContainerID").asText();
+      JsonNode container = side.get("/containers/" + id + "/json");
+      add("task", service, "Spec", task.path("Spec"));
+      add("container", service, "Config", container.path("Config"));
+      add("container", service, "HostConfig", container.path("HostConfig"));
+    });
   }
 
   /**

@@ -98,9 +98,8 @@ final class FleetSequence {
     replaced.removeAll(containers());
     List<Lan.Call> calls =
         lan.calls(begun, ended).stream()
-            .filter(
-                call ->
-                    event == FleetEvent.REDEPLOYMENT || !call.address().equals(victim.address()))
+            .filter(call ->
+                event == FleetEvent.REDEPLOYMENT || !call.address().equals(victim.address()))
             .toList();
     List<Lan.Call> failed = calls.stream().filter(Lan.Call::failed).toList();
     var times = failed.stream().mapToLong(Lan.Call::begun).summaryStatistics();

@@ -84,9 +84,8 @@ final class CallLedger {
     if (before == null && since != null && written != null && !restored) {
       require(
           confirmedAt.entrySet().stream()
-              .noneMatch(
-                  later ->
-                      began(later.getKey()).isAfter(written) && later.getValue().isBefore(since)),
+              .noneMatch(later ->
+                  began(later.getKey()).isAfter(written) && later.getValue().isBefore(since)),
           "the new watch of " + member + " began with " + value + ", which had been overwritten");
     }
   }
@@ -133,19 +132,18 @@ final class CallLedger {
   synchronized List<String> violations() {
     List<String> all = new ArrayList<>(found);
     all.addAll(enqueued.violations());
-    interruptedAt.forEach(
-        (value, ended) -> {
-          String overwritten = predecessors.get(value);
-          if (overwritten != null && began(overwritten).isAfter(ended)) {
-            all.add(
-                "write "
-                    + value
-                    + " was interrupted at "
-                    + ended
-                    + ", and then overwrote "
-                    + overwritten);
-          }
-        });
+    interruptedAt.forEach((value, ended) -> {
+      String overwritten = predecessors.get(value);
+      if (overwritten != null && began(overwritten).isAfter(ended)) {
+        all.add(
+            "write "
+                + value
+                + " was interrupted at "
+                + ended
+                + ", and then overwrote "
+                + overwritten);
+      }
+    });
     return all;
   }
 

@@ -60,9 +60,8 @@ final class EnqueuedRequests {
 
   private boolean mayBeDiscarded(String id, Instant confirmed) {
     return discarded.entrySet().stream()
-        .anyMatch(
-            lost ->
-                confirmed.isAfter(lost.getKey()) && CallLedger.began(id).isBefore(lost.getValue()));
+        .anyMatch(lost ->
+            confirmed.isAfter(lost.getKey()) && CallLedger.began(id).isBefore(lost.getValue()));
   }
 
   /**
@@ -70,34 +69,32 @@ final class EnqueuedRequests {
    */
   List<String> open(Instant before) {
     List<String> open = new ArrayList<>();
-    requests.forEach(
-        (id, request) -> {
-          if (request.confirmed.isBefore(before)
-              && !request.completed
-              && !request.mayBeCancelled
-              && !mayBeDiscarded(id, request.confirmed)) {
-            open.add(id);
-          }
-        });
+    requests.forEach((id, request) -> {
+      if (request.confirmed.isBefore(before)
+          && !request.completed
+          && !request.mayBeCancelled
+          && !mayBeDiscarded(id, request.confirmed)) {
+        open.add(id);
+      }
+    });
     return open;
   }
 
   List<String> violations() {
     List<String> found = new ArrayList<>();
-    requests.forEach(
-        (id, request) -> {
-          List<Long> tokens = List.copyOf(request.tokens.values());
-          if (!tokens.equals(tokens.stream().sorted().toList())) {
-            found.add("request " + id + " had two holders, with the tokens " + request.tokens);
-          }
-          if (request.tokens.lowerKey(request.due.minus(CLOCK_TOLERANCE)) != null) {
-            found.add("request " + id + " started before " + request.due);
-          }
-          if (request.tokens.higherKey(request.cancelled) != null
-              && !mayBeDiscarded(id, request.cancelled)) {
-            found.add("request " + id + " ran after its cancellation");
-          }
-        });
+    requests.forEach((id, request) -> {
+      List<Long> tokens = List.copyOf(request.tokens.values());
+      if (!tokens.equals(tokens.stream().sorted().toList())) {
+        found.add("request " + id + " had two holders, with the tokens " + request.tokens);
+      }
+      if (request.tokens.lowerKey(request.due.minus(CLOCK_TOLERANCE)) != null) {
+        found.add("request " + id + " started before " + request.due);
+      }
+      if (request.tokens.higherKey(request.cancelled) != null
+          && !mayBeDiscarded(id, request.cancelled)) {
+        found.add("request " + id + " ran after its cancellation");
+      }
+    });
     return found;
   }
 

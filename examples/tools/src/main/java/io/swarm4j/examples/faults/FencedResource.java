@@ -211,26 +211,25 @@ final class FencedResource {
    *     holder's process was paused. If false, collects all other overlaps
    */
   private void overlaps(boolean afterPause, List<String> found) {
-    parts.forEach(
-        (part, holders) -> {
-          // The loop visits the lease holders in descending order of their fencing tokens. This
-          // variable is the holder that began writing earliest among those visited so far.
-          Holder next = null;
-          for (Holder holder : holders.descendingMap().values()) {
-            if (next != null
-                && holder.last().isAfter(next.first())
-                && wasPaused(holder, next) == afterPause) {
-              found.add(
-                  "two holders of "
-                      + part
-                      + " were active at the same time: "
-                      + holder
-                      + " and "
-                      + next);
-            }
-            next = next == null || holder.first().isBefore(next.first()) ? holder : next;
-          }
-        });
+    parts.forEach((part, holders) -> {
+      // The loop visits the lease holders in descending order of their fencing tokens. This
+      // variable is the holder that began writing earliest among those visited so far.
+      Holder next = null;
+      for (Holder holder : holders.descendingMap().values()) {
+        if (next != null
+            && holder.last().isAfter(next.first())
+            && wasPaused(holder, next) == afterPause) {
+          found.add(
+              "two holders of "
+                  + part
+                  + " were active at the same time: "
+                  + holder
+                  + " and "
+                  + next);
+        }
+        next = next == null || holder.first().isBefore(next.first()) ? holder : next;
+      }
+    });
   }
 
   /**
@@ -241,11 +240,10 @@ final class FencedResource {
    */
   private boolean wasPaused(Holder holder, Holder next) {
     return pauses.stream()
-        .anyMatch(
-            pause ->
-                pause.member().equals(holder.member())
-                    && pause.from().isBefore(next.first())
-                    && holder.last().isBefore(pause.to().plusSeconds(1)));
+        .anyMatch(pause ->
+            pause.member().equals(holder.member())
+                && pause.from().isBefore(next.first())
+                && holder.last().isBefore(pause.to().plusSeconds(1)));
   }
 
   synchronized String report() {

@@ -156,13 +156,12 @@ final class MemberClients {
 
   private void watch() {
     System.out.println("watching " + Instant.now());
-    cursors.watch(
-        (record, value) -> {
-          value.ifPresent(id -> System.out.println("seen " + id));
-          if (ThreadLocalRandom.current().nextInt(100) == 0) {
-            throw new LinkageError("a listener fails on purpose; its watch has to continue");
-          }
-        });
+    cursors.watch((record, value) -> {
+      value.ifPresent(id -> System.out.println("seen " + id));
+      if (ThreadLocalRandom.current().nextInt(100) == 0) {
+        throw new LinkageError("a listener fails on purpose; its watch has to continue");
+      }
+    });
     swarm.watchEvents((event, after) -> checkLine(after));
   }
 

@@ -201,17 +201,11 @@ final class MemberProgram {
         case "backup" -> node.backup(Path.of(words[1]));
         case "clock" -> done(() -> time.setSkew(Duration.parse(words[1])));
         case "availability" ->
-            done(
-                () ->
-                    node.swarm()
-                        .nodes()
-                        .availability(words[1], Node.Availability.valueOf(words[2])));
+            done(() ->
+                node.swarm().nodes().availability(words[1], Node.Availability.valueOf(words[2])));
         case "demote" ->
-            done(
-                () ->
-                    node.swarm()
-                        .nodes()
-                        .update(words[1], spec -> spec.withRole(Node.NodeRole.WORKER)));
+            done(() ->
+                node.swarm().nodes().update(words[1], spec -> spec.withRole(Node.NodeRole.WORKER)));
         case "remove" -> done(() -> node.swarm().nodes().remove(words[1], false));
         default -> throw new IllegalArgumentException("unknown command " + words[0]);
       };

@@ -41,11 +41,10 @@ final class NoteLedger {
     Set<String> present = Set.copyOf(List.of(names.split(" ")));
     List<Note> missing =
         notes.stream()
-            .filter(
-                note ->
-                    note.confirmed().isBefore(before)
-                        && !present.contains(note.name())
-                        && !mayBeDiscarded(note))
+            .filter(note ->
+                note.confirmed().isBefore(before)
+                    && !present.contains(note.name())
+                    && !mayBeDiscarded(note))
             .toList();
     if (!missing.isEmpty()) {
       throw new IllegalStateException(
@@ -55,9 +54,8 @@ final class NoteLedger {
 
   private boolean mayBeDiscarded(Note note) {
     return discarded.entrySet().stream()
-        .anyMatch(
-            lost ->
-                note.confirmed().isAfter(lost.getKey()) && note.began().isBefore(lost.getValue()));
+        .anyMatch(lost ->
+            note.confirmed().isAfter(lost.getKey()) && note.began().isBefore(lost.getValue()));
   }
 
   synchronized int size() {

@@ -230,14 +230,12 @@ final class SoakRun implements AutoCloseable {
   }
 
   private String update() throws InterruptedException {
-    retryWhileUnavailable(
-        () ->
-            swarm
-                .services()
-                .update(
-                    WEB,
-                    spec ->
-                        spec.withTask(spec.task().withForceUpdate(spec.task().forceUpdate() + 1))));
+    retryWhileUnavailable(() ->
+        swarm
+            .services()
+            .update(
+                WEB,
+                spec -> spec.withTask(spec.task().withForceUpdate(spec.task().forceUpdate() + 1))));
     return "updated " + WEB;
   }
 
@@ -289,15 +287,14 @@ final class SoakRun implements AutoCloseable {
 
   private String jobs() throws InterruptedException {
     String batch = UUID.randomUUID().toString();
-    retryWhileUnavailable(
-        () ->
-            swarm.transact(
-                batch,
-                tx -> {
-                  for (int i = 0; i < JOBS_PER_ROUND; i++) {
-                    tx.enqueue(JOB, Map.of());
-                  }
-                }));
+    retryWhileUnavailable(() ->
+        swarm.transact(
+            batch,
+            tx -> {
+              for (int i = 0; i < JOBS_PER_ROUND; i++) {
+                tx.enqueue(JOB, Map.of());
+              }
+            }));
     if (!swarm.await(view -> swarm.jobs().queues().isEmpty(), TIMEOUT)) {
       throw new IllegalStateException("the queue has not drained: " + swarm.jobs().queues());
     }
@@ -312,13 +309,12 @@ final class SoakRun implements AutoCloseable {
       if (!swarm.stacks().await(STACK, TIMEOUT).isConverged()) {
         throw new IllegalStateException("the stack does not run: " + swarm.stacks().tasks(STACK));
       }
-      retryWhileUnavailable(
-          () -> {
-            if (swarm.stacks().list().containsKey(STACK)) {
-              swarm.stacks().remove(STACK);
-            }
-            return STACK;
-          });
+      retryWhileUnavailable(() -> {
+        if (swarm.stacks().list().containsKey(STACK)) {
+          swarm.stacks().remove(STACK);
+        }
+        return STACK;
+      });
     } finally {
       Files.delete(file);
     }

@@ -197,24 +197,23 @@ public final class AdmissionChain implements AutoCloseable {
             RequestContext.capture(time).as(caller), request, runner, forwardedVerdicts);
     passage
         .run(0)
-        .whenComplete(
-            (outcome, failure) -> {
-              Runnable forget =
-                  () -> {
-                    forwardedResults.remove(write.number());
-                    passage.reviewed.forEach(forwardedVerdicts::remove);
-                  };
-              boolean again =
-                  failure == null
-                      ? outcome.committed() == null
-                      : Failures.cause(failure) instanceof PermissionDeniedException;
-              if (again) {
-                timers.schedule(RequestContext.TIMEOUT, forget);
-              } else {
-                forget.run();
-              }
-              end(answer, outcome, failure);
-            });
+        .whenComplete((outcome, failure) -> {
+          Runnable forget =
+              () -> {
+                forwardedResults.remove(write.number());
+                passage.reviewed.forEach(forwardedVerdicts::remove);
+              };
+          boolean again =
+              failure == null
+                  ? outcome.committed() == null
+                  : Failures.cause(failure) instanceof PermissionDeniedException;
+          if (again) {
+            timers.schedule(RequestContext.TIMEOUT, forget);
+          } else {
+            forget.run();
+          }
+          end(answer, outcome, failure);
+        });
     return answer;
   }
 
@@ -345,11 +344,10 @@ public final class AdmissionChain implements AutoCloseable {
     CompletionStage<R> run(int reviews) {
       return runner
           .apply(tx -> withinQuotas(tx, () -> in(tx, reviews > STRICT_REVIEWS)))
-          .exceptionallyCompose(
-              failure ->
-                  Failures.cause(failure) instanceof AdmissionRun.Pending pending
-                      ? reviewAndRun(pending, reviews)
-                      : CompletableFuture.failedFuture(failure));
+          .exceptionallyCompose(failure ->
+              Failures.cause(failure) instanceof AdmissionRun.Pending pending
+                  ? reviewAndRun(pending, reviews)
+                  : CompletableFuture.failedFuture(failure));
     }
 
     private CompletionStage<R> reviewAndRun(AdmissionRun.Pending pending, int reviews) {
@@ -361,11 +359,8 @@ public final class AdmissionChain implements AutoCloseable {
       // Otherwise its commit could invalidate the review of the first queued request, which might
       // then never succeed.
       return decide(pending, reviews)
-          .thenCompose(
-              decided ->
-                  hasRead && !hasTurn && turns.isTaken()
-                      ? runInTurn(reviews + 1)
-                      : run(reviews + 1));
+          .thenCompose(decided ->
+              hasRead && !hasTurn && turns.isTaken() ? runInTurn(reviews + 1) : run(reviews + 1));
     }
 
     private CompletionStage<R> runInTurn(int reviews) {
@@ -442,17 +437,15 @@ public final class AdmissionChain implements AutoCloseable {
       View reviewedOn = before;
       ReadSet reads = new ReadSet();
       return review(asked, validates ? reads.recording(pending.state) : pending.state)
-          .thenAccept(
-              left -> {
-                List<ReadKey> keys = reads.keys();
-                hasRead = !keys.isEmpty();
-                VerdictBasis basis =
-                    hasRead ? new VerdictBasis(reviewedOn, keys) : VerdictBasis.NONE;
-                reviewed.addAll(asked);
-                for (int i = 0; i < asked.size(); i++) {
-                  verdicts.put(asked.get(i), new Verdict(left.get(i), basis));
-                }
-              });
+          .thenAccept(left -> {
+            List<ReadKey> keys = reads.keys();
+            hasRead = !keys.isEmpty();
+            VerdictBasis basis = hasRead ? new VerdictBasis(reviewedOn, keys) : VerdictBasis.NONE;
+            reviewed.addAll(asked);
+            for (int i = 0; i < asked.size(); i++) {
+              verdicts.put(asked.get(i), new Verdict(left.get(i), basis));
+            }
+          });
     }
   }
 

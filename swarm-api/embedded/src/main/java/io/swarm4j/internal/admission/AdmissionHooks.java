@@ -59,13 +59,12 @@ final class AdmissionHooks implements AutoCloseable {
     this.hooks = List.copyOf(hooks);
     this.limits = hooks.stream().map(Admission::timeLimit).toList();
     Check check = Check.of("Admission");
-    limits.forEach(
-        limit ->
-            check.that(
-                limit.toMillis() > 0 && limit.compareTo(MAX_LIMIT) <= 0,
-                "timeLimit",
-                limit,
-                "1ms to 20s, because a follower waits 30s for the leader"));
+    limits.forEach(limit ->
+        check.that(
+            limit.toMillis() > 0 && limit.compareTo(MAX_LIMIT) <= 0,
+            "timeLimit",
+            limit,
+            "1ms to 20s, because a follower waits 30s for the leader"));
     check.orThrow();
     this.virtual = time instanceof VirtualTime;
     this.work = new BlockingWork(virtual ? new RealTime() : time, thread, timers);

@@ -28,8 +28,7 @@ public final class AllowedImages {
     List<String> images = ScopePolicies.of(whole, scope).images();
     return images.isEmpty()
         || images.stream()
-            .anyMatch(
-                pattern ->
-                    pattern.equals("*") || PolicyRules.qualified(pattern).startsWith(prefix));
+            .anyMatch(pattern ->
+                pattern.equals("*") || PolicyRules.qualified(pattern).startsWith(prefix));
   }
 }

@@ -38,14 +38,13 @@ public final class ConcurrentVolumeWriters {
     return spec.task().container().mounts().stream()
         .filter(SharedStorage::isWritable)
         .filter(mount -> SharedStorage.isNetworkVolume(mount) || isOfPlugin(mount))
-        .map(
-            mount ->
-                "the task of an unreachable node may keep writing to the shared volume "
-                    + mount.source()
-                    + " beside its replacement, which can destroy a database; set the label "
-                    + FenceLabels.SINGLE_WRITER
-                    + "="
-                    + mount.target())
+        .map(mount ->
+            "the task of an unreachable node may keep writing to the shared volume "
+                + mount.source()
+                + " beside its replacement, which can destroy a database; set the label "
+                + FenceLabels.SINGLE_WRITER
+                + "="
+                + mount.target())
         .findFirst()
         .orElse("");
   }

@@ -151,16 +151,15 @@ public final class CronExpression {
     List<Values> weekdays = alternatives(Field.WEEKDAY, texts[5], count);
     alternatives =
         IntStream.range(0, count)
-            .mapToObj(
-                i ->
-                    new Times(
-                        seconds.get(i).bits,
-                        minutes.get(i).bits,
-                        hours.get(i).bits,
-                        days.get(i),
-                        months.get(i).bits,
-                        weekdays.get(i),
-                        sixFields || days.get(i).beginsWithStar || weekdays.get(i).beginsWithStar))
+            .mapToObj(i ->
+                new Times(
+                    seconds.get(i).bits,
+                    minutes.get(i).bits,
+                    hours.get(i).bits,
+                    days.get(i),
+                    months.get(i).bits,
+                    weekdays.get(i),
+                    sixFields || days.get(i).beginsWithStar || weekdays.get(i).beginsWithStar))
             .distinct()
             .toList();
   }

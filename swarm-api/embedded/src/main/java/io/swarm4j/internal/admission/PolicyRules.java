@@ -70,11 +70,10 @@ record PolicyRules(ScopePolicy policy) {
     boolean reserved = key.toLowerCase(Locale.ROOT).contains(".labels.swarm4j.");
     return policy.nodes().contains(constraint)
         || policy.constraints().stream()
-            .anyMatch(
-                allowed ->
-                    allowed.endsWith("*")
-                        ? !reserved && key.regionMatches(true, 0, allowed, 0, allowed.length() - 1)
-                        : key.equalsIgnoreCase(allowed));
+            .anyMatch(allowed ->
+                allowed.endsWith("*")
+                    ? !reserved && key.regionMatches(true, 0, allowed, 0, allowed.length() - 1)
+                    : key.equalsIgnoreCase(allowed));
   }
 
   /**

@@ -28,10 +28,8 @@ public final class QuotaReport {
         .filter(scope -> host.whole() == host || scope.id().equals(host.scopeId()))
         .filter(scope -> !scope.isRemoved())
         .sorted(Comparator.comparing(Scope::name))
-        .forEach(
-            scope ->
-                uses.addAll(
-                    of(whole, scope, host.chain().storedBytes(), host.chain().eligibility())));
+        .forEach(scope ->
+            uses.addAll(of(whole, scope, host.chain().storedBytes(), host.chain().eligibility())));
     return List.copyOf(uses);
   }
 

@@ -94,9 +94,8 @@ final class QuotaUsage {
       }
     }
     add(Resource.VOLUMES, volumeNames.size());
-    slotVolumes.forEach(
-        (service, wanted) ->
-            add(Resource.VOLUMES, Math.max(wanted, stored.getOrDefault(service, Set.of()).size())));
+    slotVolumes.forEach((service, wanted) ->
+        add(Resource.VOLUMES, Math.max(wanted, stored.getOrDefault(service, Set.of()).size())));
   }
 
   long of(Resource resource) {

@@ -88,9 +88,8 @@ public final class ReferenceWarnings {
     }
     WriterWarnings.of(state, spec).forEach(warning -> warnings.add(spec.name() + ": " + warning));
     Optional.ofNullable(state.serviceNamed(spec.name()))
-        .filter(
-            service ->
-                service.spec().task().container().mounts().equals(spec.task().container().mounts()))
+        .filter(service ->
+            service.spec().task().container().mounts().equals(spec.task().container().mounts()))
         .flatMap(service -> VolumeNeighbors.warning(state, service))
         .ifPresent(warning -> warnings.add(spec.name() + ": " + warning));
     if (spec.isFenced()

@@ -114,13 +114,12 @@ public record RestrictedProfile(
           "limits, which the restricted profile sets when you update the job");
       request
           .parameters()
-          .forEach(
-              (name, value) ->
-                  check.that(
-                      !RestrictedFields.readsNode(value),
-                      "job.parameters",
-                      name,
-                      "in the restricted profile, no placeholders that refer to .Node"));
+          .forEach((name, value) ->
+              check.that(
+                  !RestrictedFields.readsNode(value),
+                  "job.parameters",
+                  name,
+                  "in the restricted profile, no placeholders that refer to .Node"));
       check.orThrow();
     }
   }

@@ -90,10 +90,8 @@ final class TaskCopies {
     List<Long> held =
         whole.tasksOf(service.id()).stream()
             .filter(task -> holdsFiles(whole, task))
-            .map(
-                task ->
-                    known.computeIfAbsent(
-                        contentOf(task), content -> ofTask(own, service, content)))
+            .map(task ->
+                known.computeIfAbsent(contentOf(task), content -> ofTask(own, service, content)))
             .sorted(Comparator.reverseOrder())
             .toList();
     long wanted =

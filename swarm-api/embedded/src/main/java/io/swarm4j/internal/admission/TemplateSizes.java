@@ -103,13 +103,12 @@ final class TemplateSizes {
     }
     addField(Group.LABELS, bytes(TemplateFunctions.text(spec.labels())));
     spec.labels().forEach((key, value) -> labels.put(key, bytes(value)));
-    labels.forEach(
-        (key, size) -> {
-          addLookUp("index", key, size);
-          for (String prefix : List.of("", "Labels.", Group.LABELS + ".")) {
-            fields.merge(prefix + key, size, Math::max);
-          }
-        });
+    labels.forEach((key, size) -> {
+      addLookUp("index", key, size);
+      for (String prefix : List.of("", "Labels.", Group.LABELS + ".")) {
+        fields.merge(prefix + key, size, Math::max);
+      }
+    });
     addLookUp("env", JobVariables.RUN, SCALAR);
     addLookUp("env", JobVariables.DUE, SCALAR);
   }

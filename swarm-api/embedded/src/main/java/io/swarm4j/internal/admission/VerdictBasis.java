@@ -52,10 +52,9 @@ record VerdictBasis(View before, List<ReadKey> reads) {
 
   private static List<?> specified(List<?> answer) {
     return answer.stream()
-        .flatMap(
-            each ->
-                Stream.ofNullable(
-                    each instanceof StoreObject object ? Proposal.specifiedPart(object) : each))
+        .flatMap(each ->
+            Stream.ofNullable(
+                each instanceof StoreObject object ? Proposal.specifiedPart(object) : each))
         .toList();
   }
 }

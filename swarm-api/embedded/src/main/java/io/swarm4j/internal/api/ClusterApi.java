@@ -28,29 +28,28 @@ public record ClusterApi(Host host) {
    */
   public CompletionStage<Cluster> update(
       long version, ClusterSpec spec, BiFunction<State, Cluster, Cluster> change) {
-    return host.submit(
-        tx -> {
-          Cluster present = tx.cluster();
-          if (present.meta().version() != version) {
-            throw ConflictException.outOfSequence(
-                "cluster", present.spec().name(), version, present.meta().version());
-          }
-          Check.of("ClusterSpec")
-              .that(
-                  spec.dataPathPort() == present.spec().dataPathPort(),
-                  "dataPathPort",
-                  spec.effectiveDataPathPort(),
-                  present.spec().effectiveDataPathPort()
-                      + ", because the port cannot be changed after the swarm has been created")
-              .orThrow();
-          Cluster next =
-              change.apply(
-                  tx,
-                  spec.equals(present.spec())
-                      ? present
-                      : syncUnlockKey(present.withSpec(spec), host.nodes().areProcesses()));
-          return next.equals(present) ? present : tx.put(next);
-        });
+    return host.submit(tx -> {
+      Cluster present = tx.cluster();
+      if (present.meta().version() != version) {
+        throw ConflictException.outOfSequence(
+            "cluster", present.spec().name(), version, present.meta().version());
+      }
+      Check.of("ClusterSpec")
+          .that(
+              spec.dataPathPort() == present.spec().dataPathPort(),
+              "dataPathPort",
+              spec.effectiveDataPathPort(),
+              present.spec().effectiveDataPathPort()
+                  + ", because the port cannot be changed after the swarm has been created")
+          .orThrow();
+      Cluster next =
+          change.apply(
+              tx,
+              spec.equals(present.spec())
+                  ? present
+                  : syncUnlockKey(present.withSpec(spec), host.nodes().areProcesses()));
+      return next.equals(present) ? present : tx.put(next);
+    });
   }
 
   /**
@@ -58,11 +57,10 @@ public record ClusterApi(Host host) {
    * send, to the level of this Swarm4J version. All nodes must support that level.
    */
   public CompletionStage<Cluster> finishUpgrade() {
-    return host.submit(
-        tx -> {
-          FeatureGate.finishUpgrade(tx);
-          return tx.cluster();
-        });
+    return host.submit(tx -> {
+      FeatureGate.finishUpgrade(tx);
+      return tx.cluster();
+    });
   }
 
   /**

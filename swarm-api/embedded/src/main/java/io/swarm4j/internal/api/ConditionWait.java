@@ -54,11 +54,10 @@ final class ConditionWait {
               tests.wake();
             });
     var unused =
-        result.whenComplete(
-            (done, failure) -> {
-              limit.cancel();
-              Closeables.quietly(watch);
-            });
+        result.whenComplete((done, failure) -> {
+          limit.cancel();
+          Closeables.quietly(watch);
+        });
   }
 
   private void test() {

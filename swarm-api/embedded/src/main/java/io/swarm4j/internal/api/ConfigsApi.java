@@ -68,14 +68,11 @@ public final class ConfigsApi extends VersionedApi<Config, ConfigSpec> implement
       ContainerSpec container, PayloadVersion news, Predicate<PayloadReference> pinned) {
     return container.withConfigs(
         container.configs().stream()
-            .map(
-                reference ->
-                    pinned.test(reference)
-                        ? new ConfigReference(
-                            news.name() + "@" + news.version(),
-                            reference.file(),
-                            reference.onChange())
-                        : reference)
+            .map(reference ->
+                pinned.test(reference)
+                    ? new ConfigReference(
+                        news.name() + "@" + news.version(), reference.file(), reference.onChange())
+                    : reference)
             .toList());
   }
 }

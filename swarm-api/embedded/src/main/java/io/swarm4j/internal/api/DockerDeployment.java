@@ -114,13 +114,12 @@ final class DockerDeployment {
     this.started = names(spec -> EndedServices.includes(host, spec));
     // A tenant may not be allowed to run the image to which another scope has moved a tag.
     this.compared =
-        names(
-            spec ->
-                engines.size() == 1
-                    && !host.isTenant()
-                    && (started.contains(spec.name()) || isDeclared)
-                    && !spec.mode().isJob()
-                    && !EndedServices.isProgram(host, spec));
+        names(spec ->
+            engines.size() == 1
+                && !host.isTenant()
+                && (started.contains(spec.name()) || isDeclared)
+                && !spec.mode().isJob()
+                && !EndedServices.isProgram(host, spec));
   }
 
   /** Names the option for Compose's meaning, if a file seems to need it. */
@@ -207,11 +206,8 @@ final class DockerDeployment {
         for (ApplicationEngine engine : engines) {
           done =
               done.thenCompose(earlier -> engine.obtain(spec, source, this::secret))
-                  .thenAccept(
-                      warning ->
-                          Stream.of(warning)
-                              .filter(text -> !text.isEmpty())
-                              .forEach(warnings::add));
+                  .thenAccept(warning ->
+                      Stream.of(warning).filter(text -> !text.isEmpty()).forEach(warnings::add));
         }
       }
     }
@@ -256,13 +252,12 @@ final class DockerDeployment {
           inTime.complete(Optional.ofNullable(survey));
         });
     return host.forUsers(inTime)
-        .thenCompose(
-            survey -> {
-              if (survey.isEmpty()) {
-                startLater(context, before, settled);
-              }
-              return write(context.renewed(), write, survey.orElse(Survey.EMPTY));
-            });
+        .thenCompose(survey -> {
+          if (survey.isEmpty()) {
+            startLater(context, before, settled);
+          }
+          return write(context.renewed(), write, survey.orElse(Survey.EMPTY));
+        });
   }
 
   /** Surveys the engines, and then waits until the state has every end that they show. */
@@ -337,19 +332,18 @@ final class DockerDeployment {
     }
     return write
         .submit(context, (tx, deploy) -> write(tx, deploy, survey))
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                host.deployments().setLeftovers(key(), leftIds);
-                stored.complete(true);
-              } else {
-                stored.completeExceptionally(failure);
-                // After a timeout, the deployment may still take effect.
-                if (!(Failures.cause(failure) instanceof UnavailableException)) {
-                  folders.undo();
-                }
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            host.deployments().setLeftovers(key(), leftIds);
+            stored.complete(true);
+          } else {
+            stored.completeExceptionally(failure);
+            // After a timeout, the deployment may still take effect.
+            if (!(Failures.cause(failure) instanceof UnavailableException)) {
+              folders.undo();
+            }
+          }
+        });
   }
 
   private Deployment write(Transaction tx, Function<Stack, Deployment> deploy, Survey survey) {

@@ -127,10 +127,9 @@ final class EndedServices {
     return state.in(service.scope()).services().stream()
         .filter(other -> !other.isRemoved())
         .flatMap(other -> other.spec().task().dependsOn().stream())
-        .anyMatch(
-            dependency ->
-                dependency.condition() == Dependency.DependencyCondition.COMPLETED
-                    && dependency.service().equalsIgnoreCase(service.name()));
+        .anyMatch(dependency ->
+            dependency.condition() == Dependency.DependencyCondition.COMPLETED
+                && dependency.service().equalsIgnoreCase(service.name()));
   }
 
   /** Returns the outcome of a wait for a service that would otherwise count as converged. */

@@ -148,11 +148,10 @@ public final class FailedWaits {
       AutoCloseable reading =
           access.logs(new LogSource.OfTask(task.id()), LogQuery.ALL.withTail(LINES), receiver);
       var unused =
-          result.whenComplete(
-              (found, failure) -> {
-                limit.cancel();
-                Closeables.quietly(reading);
-              });
+          result.whenComplete((found, failure) -> {
+            limit.cancel();
+            Closeables.quietly(reading);
+          });
     }
     return result.exceptionally(closed -> List.of());
   }
@@ -164,9 +163,8 @@ public final class FailedWaits {
     }
     return Printable.lines(output)
         .lines()
-        .map(
-            line ->
-                line.length() > LINE_LENGTH ? line.substring(0, LINE_LENGTH) + " ... (cut)" : line)
+        .map(line ->
+            line.length() > LINE_LENGTH ? line.substring(0, LINE_LENGTH) + " ... (cut)" : line)
         .collect(
             Collectors.joining("\n  ", "\nthe last lines of " + view.nameOf(task) + ":\n  ", ""));
   }

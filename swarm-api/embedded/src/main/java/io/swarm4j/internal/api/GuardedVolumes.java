@@ -34,10 +34,8 @@ record GuardedVolumes(Host host, String nodeKey, NodeId node, Volumes volumes) i
 
     // This call also works on a worker node, because it only reads the swarm's state. The volume's
     // data, which it deletes, is stored outside that state.
-    return host.call(
-        context ->
-            host.forUsers(
-                host.state().caughtUp().thenCompose(done -> removeIfUnused(context, name))));
+    return host.call(context ->
+        host.forUsers(host.state().caughtUp().thenCompose(done -> removeIfUnused(context, name))));
   }
 
   private CompletionStage<Boolean> removeIfUnused(RequestContext context, String name) {
@@ -58,16 +56,15 @@ record GuardedVolumes(Host host, String nodeKey, NodeId node, Volumes volumes) i
     VolumeId id = VolumeId.of(name, node);
     return volumes
         .remove(name)
-        .thenCompose(
-            removed -> {
-              if (removed) {
-                LedgerRuntime.ledgerOf(host.nodes().runtimes().get(node))
-                    .removed(new Volumes.Held(null, name));
-              }
-              return removed && view.volume(id) != null
-                  ? release(context.renewed(), id)
-                  : CompletableFuture.completedFuture(removed);
-            });
+        .thenCompose(removed -> {
+          if (removed) {
+            LedgerRuntime.ledgerOf(host.nodes().runtimes().get(node))
+                .removed(new Volumes.Held(null, name));
+          }
+          return removed && view.volume(id) != null
+              ? release(context.renewed(), id)
+              : CompletableFuture.completedFuture(removed);
+        });
   }
 
   /**

@@ -34,12 +34,11 @@ final class MovedTags {
         .filter(spec -> compared.contains(spec.name()) && hasMoved(state, spec, survey))
         .forEach(spec -> moved.put(spec.name(), image(spec)));
     return specs.stream()
-        .map(
-            spec ->
-                moved.containsKey(spec.name())
-                        || (compared.contains(spec.name()) && awaitsMigration(spec, moved))
-                    ? forced(state, spec)
-                    : spec)
+        .map(spec ->
+            moved.containsKey(spec.name())
+                    || (compared.contains(spec.name()) && awaitsMigration(spec, moved))
+                ? forced(state, spec)
+                : spec)
         .toList();
   }
 

@@ -99,12 +99,11 @@ public record NetworksApi(Host host) implements Networks {
     ControllerGuard.refuseWrite();
 
     NetworkId id = find(Lookup.TO_CHANGE, network).id();
-    return host.call(
-        context ->
-            host.watches()
-                .awaitAsync(view -> !awaitsTasks(view, id), LAST_TASKS_LIMIT)
-                .thenCompose(inTime -> host.submit(context.renewed(), tx -> remove(tx, network)))
-                .thenAccept(removed -> {}));
+    return host.call(context ->
+        host.watches()
+            .awaitAsync(view -> !awaitsTasks(view, id), LAST_TASKS_LIMIT)
+            .thenCompose(inTime -> host.submit(context.renewed(), tx -> remove(tx, network)))
+            .thenAccept(removed -> {}));
   }
 
   private static Network remove(Transaction tx, String network) {
@@ -227,27 +226,26 @@ public record NetworksApi(Host host) implements Networks {
 
   @Override
   public CompletionStage<Network> addPoolAsync(String network, IpPool pool) {
-    return host.submit(
-        tx -> {
-          Network present = changeable(tx, network);
-          List<IpPool> pools = new ArrayList<>(present.spec().pools());
-          present.pools().stream()
-              .filter(own -> pools.stream().noneMatch(p -> p.subnet().equals(own.subnet())))
-              .forEach(pools::add);
-          pools.add(pool);
-          NetworkSpec wider = present.spec().withPools(pools);
-          Check.of("NetworkSpec")
-              .addAll(host.network().surroundings(tx).check(tx, wider, present.id()))
-              .orThrow();
-          return tx.put(
-              new Network(
-                  present.id(),
-                  present.meta(),
-                  wider,
-                  present.pools(),
-                  present.vni(),
-                  present.onLan()));
-        });
+    return host.submit(tx -> {
+      Network present = changeable(tx, network);
+      List<IpPool> pools = new ArrayList<>(present.spec().pools());
+      present.pools().stream()
+          .filter(own -> pools.stream().noneMatch(p -> p.subnet().equals(own.subnet())))
+          .forEach(pools::add);
+      pools.add(pool);
+      NetworkSpec wider = present.spec().withPools(pools);
+      Check.of("NetworkSpec")
+          .addAll(host.network().surroundings(tx).check(tx, wider, present.id()))
+          .orThrow();
+      return tx.put(
+          new Network(
+              present.id(),
+              present.meta(),
+              wider,
+              present.pools(),
+              present.vni(),
+              present.onLan()));
+    });
   }
 
   @Override

@@ -58,19 +58,17 @@ public record NodesApi(Host host) implements Nodes {
   public CompletionStage<Node> joinAsync(NodeOptions options) {
     return host.nodes()
         .startNode(options)
-        .thenCompose(
-            id ->
-                host.watches()
-                    .awaitAsync(
-                        view -> {
-                          Node node = view.node(id);
-                          return node == null || node.status().state() == NodeState.READY;
-                        },
-                        JOIN_LIMIT)
-                    .thenApply(
-                        inTime ->
-                            Objects.requireNonNull(
-                                host.known().node(id), "the node was removed while it joined")));
+        .thenCompose(id ->
+            host.watches()
+                .awaitAsync(
+                    view -> {
+                      Node node = view.node(id);
+                      return node == null || node.status().state() == NodeState.READY;
+                    },
+                    JOIN_LIMIT)
+                .thenApply(inTime ->
+                    Objects.requireNonNull(
+                        host.known().node(id), "the node was removed while it joined")));
   }
 
   @Override
@@ -137,15 +135,14 @@ public record NodesApi(Host host) implements Nodes {
 
   @Override
   public CompletionStage<Node> updateAsync(String node, long version, NodeSpec spec) {
-    return host.submit(
-        tx -> {
-          Node present = Lookup.TO_CHANGE.node(tx, node);
-          if (present.meta().version() != version) {
-            throw ConflictException.outOfSequence(
-                "node", present.hostname(), version, present.meta().version());
-          }
-          return specify(tx, present, spec);
-        });
+    return host.submit(tx -> {
+      Node present = Lookup.TO_CHANGE.node(tx, node);
+      if (present.meta().version() != version) {
+        throw ConflictException.outOfSequence(
+            "node", present.hostname(), version, present.meta().version());
+      }
+      return specify(tx, present, spec);
+    });
   }
 
   @Override

@@ -124,11 +124,10 @@ public final class OptimisticUpdates {
                 });
     return send(update, seen, call, compareAndSet)
         .whenComplete((value, failure) -> call.end(failure == null))
-        .exceptionallyCompose(
-            failure ->
-                Failures.cause(failure) instanceof Outdated outdated
-                    ? attempt(context, update, (S) outdated.present, conflicts + 1)
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            Failures.cause(failure) instanceof Outdated outdated
+                ? attempt(context, update, (S) outdated.present, conflicts + 1)
+                : CompletableFuture.failedFuture(failure));
   }
 
   /**
@@ -145,19 +144,17 @@ public final class OptimisticUpdates {
       UpdateCall call,
       Function<Function<Transaction, T>, CompletionStage<T>> compareAndSet) {
     if (seen == null) {
-      return compareAndSet.apply(
-          tx -> {
-            throw new Outdated(update.read().apply(tx));
-          });
+      return compareAndSet.apply(tx -> {
+        throw new Outdated(update.read().apply(tx));
+      });
     }
     try {
       S wanted = call.apply(update.change(), seen);
       return requests.retaining(wanted, update.write().apply(wanted).thenCompose(compareAndSet));
     } catch (RuntimeException | Error failure) {
-      return compareAndSet.apply(
-          tx -> {
-            throw failure;
-          });
+      return compareAndSet.apply(tx -> {
+        throw failure;
+      });
     }
   }
 

@@ -113,9 +113,8 @@ final class PortWait {
         runningProbes++;
         probe
             .get()
-            .whenComplete(
-                (accepts, failure) ->
-                    loop.execute(() -> probed(view, task, port, Boolean.TRUE.equals(accepts))));
+            .whenComplete((accepts, failure) ->
+                loop.execute(() -> probed(view, task, port, Boolean.TRUE.equals(accepts))));
         return;
       }
     }

@@ -48,14 +48,13 @@ record PublishedPorts(View view, Service service, Set<String> running) {
         .sorted(BEST_FIRST)
         .map(node -> uri(host(node, port), port.published()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new UnavailableException(
-                    "port "
-                        + number
-                        + " of service "
-                        + service.name()
-                        + " is not open on any node; await the service first"));
+        .orElseThrow(() ->
+            new UnavailableException(
+                "port "
+                    + number
+                    + " of service "
+                    + service.name()
+                    + " is not open on any node; await the service first"));
   }
 
   /**
@@ -81,14 +80,13 @@ record PublishedPorts(View view, Service service, Set<String> running) {
         .flatMap(attachment -> Stream.ofNullable(network.reach(attachment.address(), target)))
         .map(place -> uri(place.getAddress().getHostAddress(), place.getPort()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new UnavailableException(
-                    "this process has no route to port "
-                        + target
-                        + " of "
-                        + name
-                        + "; use connect, or publish the port in host mode"));
+        .orElseThrow(() ->
+            new UnavailableException(
+                "this process has no route to port "
+                    + target
+                    + " of "
+                    + name
+                    + "; use connect, or publish the port in host mode"));
   }
 
   private static Optional<PortSpec> find(List<PortSpec> ports, int number) {
@@ -156,10 +154,9 @@ record PublishedPorts(View view, Service service, Set<String> running) {
         running.isEmpty()
             ? port.bind()
             : port.bind().stream()
-                .flatMap(
-                    bind ->
-                        BindAddresses.of(bind, BindAddresses::ofThisMachine).stream()
-                            .sorted(Comparator.comparing(address -> !address.isV4())))
+                .flatMap(bind ->
+                    BindAddresses.of(bind, BindAddresses::ofThisMachine).stream()
+                        .sorted(Comparator.comparing(address -> !address.isV4())))
                 .map(Ip::toString)
                 .toList();
     List<String> addresses = binds.stream().filter(PublishedPorts::isOneAddress).toList();
@@ -184,14 +181,12 @@ record PublishedPorts(View view, Service service, Set<String> running) {
     boolean ambiguous =
         view.nodes().stream()
             .filter(other -> !other.id().equals(node.id()) && isUp(other))
-            .filter(
-                other ->
-                    other.description().relay() != null
-                        && other.description().relay().machine().equals(relay.machine()))
-            .anyMatch(
-                other ->
-                    port.publishMode() == PortSpec.PublishMode.HOST
-                        || !AdvertisedAddress.of(other).equals(advertised));
+            .filter(other ->
+                other.description().relay() != null
+                    && other.description().relay().machine().equals(relay.machine()))
+            .anyMatch(other ->
+                port.publishMode() == PortSpec.PublishMode.HOST
+                    || !AdvertisedAddress.of(other).equals(advertised));
     return ambiguous ? node.status().address() : advertised;
   }
 

@@ -42,11 +42,10 @@ final class PushedLogs implements LogReceiver, HeapUse, AutoCloseable {
   @Override
   public void entry(LogEntry entry) {
     prefetch.arrived(entry);
-    call(
-        () -> {
-          receiver.entry(entry);
-          prefetch.taken(entry);
-        });
+    call(() -> {
+      receiver.entry(entry);
+      prefetch.taken(entry);
+    });
   }
 
   @Override
@@ -56,11 +55,10 @@ final class PushedLogs implements LogReceiver, HeapUse, AutoCloseable {
 
   @Override
   public void end(List<LogGap> gaps) {
-    call(
-        () -> {
-          receiver.end(gaps);
-          over.complete(null);
-        });
+    call(() -> {
+      receiver.end(gaps);
+      over.complete(null);
+    });
   }
 
   /**

@@ -38,16 +38,15 @@ public record RebalanceApi(Host host) implements Rebalance {
 
   @Override
   public CompletionStage<Rebalancing> applyAsync(RebalancePlan plan) {
-    return host.submit(
-        tx -> {
-          if (!plan(tx).moves().equals(plan.moves())) {
-            throw new ConflictException(
-                "the swarm has changed since revision "
-                    + plan.revision()
-                    + ", and other tasks would move now; make the plan again");
-          }
-          return start(tx);
-        });
+    return host.submit(tx -> {
+      if (!plan(tx).moves().equals(plan.moves())) {
+        throw new ConflictException(
+            "the swarm has changed since revision "
+                + plan.revision()
+                + ", and other tasks would move now; make the plan again");
+      }
+      return start(tx);
+    });
   }
 
   @Override
@@ -77,18 +76,16 @@ public record RebalanceApi(Host host) implements Rebalance {
 
   @Override
   public CompletionStage<Rebalancing> cancelAsync() {
-    return host.submit(
-        tx -> {
-          Rebalancing present = tx.cluster().rebalancing();
-          if (present == null || !present.isUnderWay()) {
-            throw new ConflictException(
-                present == null
-                    ? "there is no rebalancing to cancel"
-                    : "there is no rebalancing to cancel; the last one ended at "
-                        + present.ended());
-          }
-          return put(tx, present.ended(tx.now(), "cancelled"));
-        });
+    return host.submit(tx -> {
+      Rebalancing present = tx.cluster().rebalancing();
+      if (present == null || !present.isUnderWay()) {
+        throw new ConflictException(
+            present == null
+                ? "there is no rebalancing to cancel"
+                : "there is no rebalancing to cancel; the last one ended at " + present.ended());
+      }
+      return put(tx, present.ended(tx.now(), "cancelled"));
+    });
   }
 
   @Override
@@ -113,13 +110,12 @@ public record RebalanceApi(Host host) implements Rebalance {
       List<String> problems =
           view.services().stream()
               .filter(service -> !service.isRemoved())
-              .flatMap(
-                  service ->
-                      host
-                          .convergenceOf(view, service, Duration.ZERO)
-                          .account(service)
-                          .problems()
-                          .stream())
+              .flatMap(service ->
+                  host
+                      .convergenceOf(view, service, Duration.ZERO)
+                      .account(service)
+                      .problems()
+                      .stream())
               .limit(5)
               .map(Object::toString)
               .toList();

@@ -38,11 +38,10 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
   @Override
   public CompletionStage<Swarm> createAsync(String name, ScopeQuota quota) {
     Objects.requireNonNull(quota, "quota");
-    return host.call(
-        context ->
-            host.forUsers(
-                host.submit(context, tx -> create(tx, name, quota, host.ids().scope()))
-                    .thenApply(scope -> facade.apply(host.in(scope)))));
+    return host.call(context ->
+        host.forUsers(
+            host.submit(context, tx -> create(tx, name, quota, host.ids().scope()))
+                .thenApply(scope -> facade.apply(host.in(scope)))));
   }
 
   private static Scope create(Transaction tx, String name, ScopeQuota quota, ScopeId id) {
@@ -147,11 +146,10 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
    * runs on the control loop and must not block.
    */
   public CompletionStage<Scope> changeQuota(String name, UnaryOperator<ScopeQuota> change) {
-    return host.submit(
-        tx -> {
-          Scope present = live(tx, name);
-          return tx.put(present.withQuota(change.apply(present.quota())));
-        });
+    return host.submit(tx -> {
+      Scope present = live(tx, name);
+      return tx.put(present.withQuota(change.apply(present.quota())));
+    });
   }
 
   @Override
@@ -161,25 +159,22 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
 
   @Override
   public CompletionStage<@Nullable Void> removeAsync(String name) {
-    return host.submit(
-        tx -> {
-          Scope scope = named(tx, name);
-          if (!scope.isRemoved()) {
-            tx.put(scope.withRemoved(tx.now()));
-          }
-          return null;
-        });
+    return host.submit(tx -> {
+      Scope scope = named(tx, name);
+      if (!scope.isRemoved()) {
+        tx.put(scope.withRemoved(tx.now()));
+      }
+      return null;
+    });
   }
 
   @Override
   public void removeWithData(String name) {
     host.join(
-        host.submit(
-            tx -> {
-              Scope scope = named(tx, name);
-              return tx.put(
-                  (scope.isRemoved() ? scope : scope.withRemoved(tx.now())).deletingData());
-            }));
+        host.submit(tx -> {
+          Scope scope = named(tx, name);
+          return tx.put((scope.isRemoved() ? scope : scope.withRemoved(tx.now())).deletingData());
+        }));
   }
 
   @Override
@@ -196,15 +191,14 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
   public void changePolicy(
       @Nullable String name, Function<@Nullable ScopePolicy, ScopePolicy> change) {
     host.join(
-        host.submit(
-            tx -> {
-              if (name == null) {
-                ClusterSpec spec = tx.cluster().spec();
-                return tx.put(
-                    tx.cluster().withSpec(spec.withScopePolicy(change.apply(spec.scopePolicy()))));
-              }
-              Scope scope = live(tx, name);
-              return tx.put(scope.withPolicy(change.apply(scope.policy())));
-            }));
+        host.submit(tx -> {
+          if (name == null) {
+            ClusterSpec spec = tx.cluster().spec();
+            return tx.put(
+                tx.cluster().withSpec(spec.withScopePolicy(change.apply(spec.scopePolicy()))));
+          }
+          Scope scope = live(tx, name);
+          return tx.put(scope.withPolicy(change.apply(scope.policy())));
+        }));
   }
 }

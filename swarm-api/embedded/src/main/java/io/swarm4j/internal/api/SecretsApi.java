@@ -68,14 +68,11 @@ public final class SecretsApi extends VersionedApi<Secret, SecretSpec> implement
       ContainerSpec container, PayloadVersion news, Predicate<PayloadReference> pinned) {
     return container.withSecrets(
         container.secrets().stream()
-            .map(
-                reference ->
-                    pinned.test(reference)
-                        ? new SecretReference(
-                            news.name() + "@" + news.version(),
-                            reference.file(),
-                            reference.onChange())
-                        : reference)
+            .map(reference ->
+                pinned.test(reference)
+                    ? new SecretReference(
+                        news.name() + "@" + news.version(), reference.file(), reference.onChange())
+                    : reference)
             .toList());
   }
 }

@@ -181,11 +181,10 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
             request,
             admitted -> {
               try (DryRun dryRun = new DryRun(host.view(), host.options())) {
-                return dryRun.plan(
-                    (tx, ids) -> {
-                      ofDryRun.set(ids);
-                      return admitted.apply(tx);
-                    });
+                return dryRun.plan((tx, ids) -> {
+                  ofDryRun.set(ids);
+                  return admitted.apply(tx);
+                });
               }
             });
   }
@@ -307,12 +306,11 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
 
   @Override
   public CompletionStage<Service> rollbackAsync(String service, long version) {
-    return host.submit(
-        tx -> {
-          Service present = Lookup.TO_CHANGE.service(tx, service);
-          requireVersion(present, version);
-          return rollback(tx, service, present);
-        });
+    return host.submit(tx -> {
+      Service present = Lookup.TO_CHANGE.service(tx, service);
+      requireVersion(present, version);
+      return rollback(tx, service, present);
+    });
   }
 
   /**
@@ -334,13 +332,10 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
 
   @Override
   public CompletionStage<Service> rollbackToAsync(String service, long specVersion) {
-    return host.submit(
-        tx -> {
-          Service present = Lookup.TO_CHANGE.service(tx, service);
-          return specVersion == present.specVersion()
-              ? present
-              : rollback(tx, present, specVersion);
-        });
+    return host.submit(tx -> {
+      Service present = Lookup.TO_CHANGE.service(tx, service);
+      return specVersion == present.specVersion() ? present : rollback(tx, present, specVersion);
+    });
   }
 
   private Service rollback(Transaction tx, Service present, long specVersion) {
@@ -376,13 +371,12 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
 
   @Override
   public CompletionStage<@Nullable Void> removeAsync(String service) {
-    return host.submit(
-        tx -> {
-          if (!RequestWrites.removeUndeclared(tx, Objects.requireNonNull(service, "name or id"))) {
-            RequestWrites.removeWithRequests(tx, Lookup.TO_CHANGE.service(tx, service));
-          }
-          return null;
-        });
+    return host.submit(tx -> {
+      if (!RequestWrites.removeUndeclared(tx, Objects.requireNonNull(service, "name or id"))) {
+        RequestWrites.removeWithRequests(tx, Lookup.TO_CHANGE.service(tx, service));
+      }
+      return null;
+    });
   }
 
   @Override
@@ -510,12 +504,11 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   public CompletionStage<Convergence.Converged> awaitConvergedAsync(
       String service, Duration timeout) {
     return awaitAsync(service, timeout)
-        .thenCompose(
-            outcome ->
-                outcome instanceof Convergence.Converged converged
-                    ? CompletableFuture.completedFuture(converged)
-                    : FailedWaits.stage(
-                        host, FailedWaits.ofService(service, outcome), List.of(outcome)));
+        .thenCompose(outcome ->
+            outcome instanceof Convergence.Converged converged
+                ? CompletableFuture.completedFuture(converged)
+                : FailedWaits.stage(
+                    host, FailedWaits.ofService(service, outcome), List.of(outcome)));
   }
 
   @Override

@@ -129,13 +129,12 @@ public record StacksApi(Host host) implements Stacks {
         .forEach(name -> together.add(ServiceSpec.of(name, "refused")));
     try {
       host.join(
-          host.submit(
-              tx -> {
-                deployment(tx, rest, together, ImagePins.NONE).run(Leftovers.KEEP);
-                // Throws to roll back the transaction, because the deployment was run only to find
-                // further errors.
-                throw refused;
-              }));
+          host.submit(tx -> {
+            deployment(tx, rest, together, ImagePins.NONE).run(Leftovers.KEEP);
+            // Throws to roll back the transaction, because the deployment was run only to find
+            // further errors.
+            throw refused;
+          }));
     } catch (ComposeException more) {
       return more.composeFaults().equals(refused.composeFaults()) ? refused : refused.with(more);
     } catch (InvalidSpecException more) {
@@ -264,15 +263,14 @@ public record StacksApi(Host host) implements Stacks {
 
   private CompletionStage<@Nullable Void> remove(RequestContext context, String name) {
     return host.submit(context, tx -> StackRemoval.begin(tx, name))
-        .thenCompose(
-            removal ->
-                host.watches()
-                    .awaitAsync(
-                        view ->
-                            removal.services().stream()
-                                .noneMatch(service -> awaitsTasks(view, service)),
-                        REMOVAL_LIMIT)
-                    .thenCompose(gone -> finish(context.renewed(), removal, gone)))
+        .thenCompose(removal ->
+            host.watches()
+                .awaitAsync(
+                    view ->
+                        removal.services().stream()
+                            .noneMatch(service -> awaitsTasks(view, service)),
+                    REMOVAL_LIMIT)
+                .thenCompose(gone -> finish(context.renewed(), removal, gone)))
         .thenAccept(removed -> {});
   }
 
@@ -297,14 +295,13 @@ public record StacksApi(Host host) implements Stacks {
     return removal.services().stream()
         .flatMap(service -> view.tasksOf(service.id()).stream())
         .limit(5)
-        .map(
-            task ->
-                (view.nameOf(task)
-                        + " is "
-                        + task.state().name().toLowerCase(Locale.ROOT)
-                        + " "
-                        + TaskErrors.forExplanation(view, task).err())
-                    .strip())
+        .map(task ->
+            (view.nameOf(task)
+                    + " is "
+                    + task.state().name().toLowerCase(Locale.ROOT)
+                    + " "
+                    + TaskErrors.forExplanation(view, task).err())
+                .strip())
         .collect(Collectors.joining(", "));
   }
 
@@ -354,10 +351,9 @@ public record StacksApi(Host host) implements Stacks {
   @Override
   public List<Task> tasks(String name) {
     return services(name).stream()
-        .flatMap(
-            service ->
-                new ServicesApi(host, host.options().registry(), false)
-                    .tasks(service.id().toString()).stream())
+        .flatMap(service ->
+            new ServicesApi(host, host.options().registry(), false)
+                .tasks(service.id().toString()).stream())
         .toList();
   }
 
@@ -379,10 +375,9 @@ public record StacksApi(Host host) implements Stacks {
     List<ServiceId> ids = services.stream().map(Service::id).toList();
     Set<ServiceId> oneShots =
         services.stream()
-            .filter(
-                service ->
-                    SeedServices.includes(host, service.spec())
-                        || EndedServices.mustComplete(host, service))
+            .filter(service ->
+                SeedServices.includes(host, service.spec())
+                    || EndedServices.mustComplete(host, service))
             .map(Service::id)
             .collect(Collectors.toSet());
     return host.forUsers(
@@ -408,11 +403,10 @@ public record StacksApi(Host host) implements Stacks {
   @Override
   public CompletionStage<StackConvergence> awaitConvergedAsync(String name, Duration timeout) {
     return awaitAsync(name, timeout)
-        .thenCompose(
-            outcome ->
-                outcome.isConverged()
-                    ? CompletableFuture.completedFuture(outcome)
-                    : FailedWaits.stage(host, failure(name, outcome), outcome.services().values()));
+        .thenCompose(outcome ->
+            outcome.isConverged()
+                ? CompletableFuture.completedFuture(outcome)
+                : FailedWaits.stage(host, failure(name, outcome), outcome.services().values()));
   }
 
   private String failure(String name, StackConvergence outcome) {

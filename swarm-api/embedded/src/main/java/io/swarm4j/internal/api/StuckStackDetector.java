@@ -123,10 +123,9 @@ final class StuckStackDetector {
         || !host.portProblems(service).isEmpty()
         || (support(view, service) == ImageSupport.REGISTERED
             && failures(view, service).stream()
-                    .filter(
-                        task ->
-                            task.status().reason() instanceof Reason.StartFailed
-                                || task.status().reason() instanceof Reason.Image)
+                    .filter(task ->
+                        task.status().reason() instanceof Reason.StartFailed
+                            || task.status().reason() instanceof Reason.Image)
                     .count()
                 >= (runs(view, service) ? 2 : 1));
   }
@@ -171,11 +170,10 @@ final class StuckStackDetector {
     return view.tasksOf(service.id()).stream()
         .filter(task -> TaskEnds.isOwnFailure(task) && task.meta().version() > firstRevision)
         .filter(task -> task.specVersion() == service.specVersion())
-        .filter(
-            task ->
-                task.status().reason() instanceof Reason.Unhealthy
-                    || task.status().container() == null
-                    || !Objects.equals(task.status().container().exitCode(), KILLED))
+        .filter(task ->
+            task.status().reason() instanceof Reason.Unhealthy
+                || task.status().container() == null
+                || !Objects.equals(task.status().container().exitCode(), KILLED))
         .toList();
   }
 

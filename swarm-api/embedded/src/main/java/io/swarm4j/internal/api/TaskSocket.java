@@ -114,23 +114,22 @@ final class TaskSocket extends SocketImpl {
   }
 
   private void handle(FromTask part) {
-    change(
-        () -> {
-          if (part instanceof FromTask.Connected) {
-            connected = true;
-          } else if (part instanceof FromTask.InputCredit more) {
-            sendCredit += more.bytes();
-          } else if (part instanceof FromTask.End last) {
-            end = last.outcome();
-          } else if (part instanceof FromTask.Output output) {
-            for (FromTask.Piece piece : output.pieces()) {
-              inputEnded |= piece.bytes().length == 0;
-              if (!inputEnded) {
-                received.add(ByteBuffer.wrap(piece.bytes()));
-              }
-            }
+    change(() -> {
+      if (part instanceof FromTask.Connected) {
+        connected = true;
+      } else if (part instanceof FromTask.InputCredit more) {
+        sendCredit += more.bytes();
+      } else if (part instanceof FromTask.End last) {
+        end = last.outcome();
+      } else if (part instanceof FromTask.Output output) {
+        for (FromTask.Piece piece : output.pieces()) {
+          inputEnded |= piece.bytes().length == 0;
+          if (!inputEnded) {
+            received.add(ByteBuffer.wrap(piece.bytes()));
           }
-        });
+        }
+      }
+    });
   }
 
   /**
@@ -284,11 +283,10 @@ final class TaskSocket extends SocketImpl {
 
   @Override
   protected void shutdownInput() {
-    change(
-        () -> {
-          inputEnded = true;
-          received.clear();
-        });
+    change(() -> {
+      inputEnded = true;
+      received.clear();
+    });
   }
 
   @Override

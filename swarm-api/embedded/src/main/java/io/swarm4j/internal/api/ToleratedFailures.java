@@ -67,12 +67,11 @@ final class ToleratedFailures {
 
   private static boolean isRequired(View view, Service service, Predicate<Dependency> kind) {
     return view.in(service.scope()).services().stream()
-        .anyMatch(
-            other ->
-                other.spec().task().dependsOn().stream()
-                    .filter(dependency -> dependency.service().equals(service.name()))
-                    .filter(kind)
-                    .anyMatch(dependency -> !ComposeProject.isOptional(other.spec(), dependency)));
+        .anyMatch(other ->
+            other.spec().task().dependsOn().stream()
+                .filter(dependency -> dependency.service().equals(service.name()))
+                .filter(kind)
+                .anyMatch(dependency -> !ComposeProject.isOptional(other.spec(), dependency)));
   }
 
   /** Logs a warning. A test without a logger gets the warning of a container on its output. */

@@ -80,15 +80,14 @@ public final class UpdateCall {
     }
     CompletableFuture<Boolean> gate = new Guarded<>();
     call.deferred.add(gate);
-    return gate.thenCompose(
-        stored -> {
-          if (!stored) {
-            throw new ConflictException(
-                "the request was not sent: it comes from an update function whose result was"
-                    + " not stored");
-          }
-          return request.get();
-        });
+    return gate.thenCompose(stored -> {
+      if (!stored) {
+        throw new ConflictException(
+            "the request was not sent: it comes from an update function whose result was"
+                + " not stored");
+      }
+      return request.get();
+    });
   }
 
   /**

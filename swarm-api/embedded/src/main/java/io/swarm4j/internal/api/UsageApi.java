@@ -42,16 +42,14 @@ public record UsageApi(Host host) {
   }
 
   CompletionStage<UsageReport> ofService(String service) {
-    return ask(
-        view ->
-            new UsageRequest.Sum(
-                host.scope(), Lookup.TO_READ.service(view, service).id(), null, false));
+    return ask(view ->
+        new UsageRequest.Sum(
+            host.scope(), Lookup.TO_READ.service(view, service).id(), null, false));
   }
 
   CompletionStage<UsageReport> ofTask(String task) {
-    return ask(
-        view ->
-            new UsageRequest.Sum(host.scope(), null, Lookup.TO_READ.task(view, task).id(), false));
+    return ask(view ->
+        new UsageRequest.Sum(host.scope(), null, Lookup.TO_READ.task(view, task).id(), false));
   }
 
   /**
@@ -66,13 +64,12 @@ public record UsageApi(Host host) {
     return host.forUsers(
         host.state()
             .caughtUp()
-            .thenCompose(
-                done -> {
-                  View view = host.known();
-                  UsageRequest.Sum sum = query.apply(view);
-                  OldNodes.requireLeaderSupports(view, "usage");
-                  return send(sum);
-                }));
+            .thenCompose(done -> {
+              View view = host.known();
+              UsageRequest.Sum sum = query.apply(view);
+              OldNodes.requireLeaderSupports(view, "usage");
+              return send(sum);
+            }));
   }
 
   private CompletionStage<UsageReport> send(UsageRequest.Sum query) {

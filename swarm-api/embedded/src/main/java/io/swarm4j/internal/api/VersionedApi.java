@@ -161,11 +161,10 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
               }
               return news;
             })
-        .thenCompose(
-            news ->
-                host.watches()
-                    .awaitAsync(view -> Rotations.judge(view, news).isComplete(), timeout)
-                    .thenApply(inTime -> Rotations.judge(host.known(), news)));
+        .thenCompose(news ->
+            host.watches()
+                .awaitAsync(view -> Rotations.judge(view, news).isComplete(), timeout)
+                .thenApply(inTime -> Rotations.judge(host.known(), news)));
   }
 
   private void renew(Transaction tx, Service service, PayloadVersion news) {

@@ -68,22 +68,21 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
   }
 
   private CompletionStage<@Nullable Void> remove(String volume, boolean withData) {
-    return engine.submit(
-        tx -> {
-          // A swarm at a low feature level does not store volume objects. In that case, this
-          // derives the volumes from the existing tasks. The error then explains why the volume
-          // cannot be removed, instead of saying that it does not exist.
-          List<Volume> all =
-              VolumeCatalog.isStored(tx)
-                  ? tx.volumes()
-                  : VolumeClaims.recordedOrInferred(engine.known());
-          Volume found = Lookup.TO_CHANGE.volume(all, volume);
-          VolumeCatalog.release(tx, found);
-          if (withData) {
-            PendingDeletions.add(Confinement.whole(tx), found.home(), found.scope(), found.name());
-          }
-          return null;
-        });
+    return engine.submit(tx -> {
+      // A swarm at a low feature level does not store volume objects. In that case, this
+      // derives the volumes from the existing tasks. The error then explains why the volume
+      // cannot be removed, instead of saying that it does not exist.
+      List<Volume> all =
+          VolumeCatalog.isStored(tx)
+              ? tx.volumes()
+              : VolumeClaims.recordedOrInferred(engine.known());
+      Volume found = Lookup.TO_CHANGE.volume(all, volume);
+      VolumeCatalog.release(tx, found);
+      if (withData) {
+        PendingDeletions.add(Confinement.whole(tx), found.home(), found.scope(), found.name());
+      }
+      return null;
+    });
   }
 
   @Override
@@ -93,37 +92,35 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
 
   @Override
   public CompletionStage<@Nullable Void> acceptAsync(String volume, String node) {
-    return engine.call(
-        context ->
-            engine.forUsers(
-                engine
-                    .submit(context, tx -> acceptance(tx, volume, node).ask(Confinement.whole(tx)))
-                    .thenCompose(question -> answer(context, question))
-                    .thenCompose(
-                        exists ->
-                            engine.<@Nullable Void>submit(
-                                context.renewed(),
-                                tx -> {
-                                  VolumeAcceptance acceptance = acceptance(tx, volume, node);
-                                  Volume copy = acceptance.target();
-                                  if (exists.isEmpty()) {
-                                    throw new UnavailableException(
-                                        "node "
-                                            + copy.hostname()
-                                            + " has not confirmed that it has volume "
-                                            + copy.name()
-                                            + "; check the node and its engine, and try again");
-                                  } else if (!exists.get()) {
-                                    throw new NotFoundException(
-                                        "node "
-                                            + copy.hostname()
-                                            + " has no volume "
-                                            + copy.name()
-                                            + "; copy the data to that node first");
-                                  }
-                                  acceptance.carryOut(Confinement.whole(tx));
-                                  return null;
-                                }))));
+    return engine.call(context ->
+        engine.forUsers(
+            engine
+                .submit(context, tx -> acceptance(tx, volume, node).ask(Confinement.whole(tx)))
+                .thenCompose(question -> answer(context, question))
+                .thenCompose(exists ->
+                    engine.<@Nullable Void>submit(
+                        context.renewed(),
+                        tx -> {
+                          VolumeAcceptance acceptance = acceptance(tx, volume, node);
+                          Volume copy = acceptance.target();
+                          if (exists.isEmpty()) {
+                            throw new UnavailableException(
+                                "node "
+                                    + copy.hostname()
+                                    + " has not confirmed that it has volume "
+                                    + copy.name()
+                                    + "; check the node and its engine, and try again");
+                          } else if (!exists.get()) {
+                            throw new NotFoundException(
+                                "node "
+                                    + copy.hostname()
+                                    + " has no volume "
+                                    + copy.name()
+                                    + "; copy the data to that node first");
+                          }
+                          acceptance.carryOut(Confinement.whole(tx));
+                          return null;
+                        }))));
   }
 
   /**

@@ -185,10 +185,9 @@ public final class Watches {
    */
   public void passToTest(Throwable failure) {
     if (waiting.time() instanceof VirtualTime && failure instanceof AssertionError assertion) {
-      loop.execute(
-          () -> {
-            throw assertion;
-          });
+      loop.execute(() -> {
+        throw assertion;
+      });
     }
   }
 

@@ -82,14 +82,13 @@ public record WorkersApi(Host host) implements WorkerOperations {
 
   private void store(String worker, Consumer<Transaction> write) {
     host.join(
-        host.submit(
-            tx -> {
-              // The read is not validated, because the runs of a busy job change its service
-              // constantly.
-              Service found = ReadSet.unrecorded(tx, () -> find(tx, worker));
-              write.accept(tx);
-              return found;
-            }));
+        host.submit(tx -> {
+          // The read is not validated, because the runs of a busy job change its service
+          // constantly.
+          Service found = ReadSet.unrecorded(tx, () -> find(tx, worker));
+          write.accept(tx);
+          return found;
+        }));
   }
 
   @Override
@@ -97,13 +96,12 @@ public record WorkersApi(Host host) implements WorkerOperations {
     Map<String, String> given = Map.copyOf(parameters);
     String trace = host.callContext().trace(worker);
     return host.join(
-        host.submit(
-            tx -> {
-              Service job = findJob(tx, worker);
-              CallArguments.check(tx, job, given);
-              return JobsApi.startEvenIfPaused(
-                  tx, job, null, CallArguments.traced(tx, job, given, trace));
-            }));
+        host.submit(tx -> {
+          Service job = findJob(tx, worker);
+          CallArguments.check(tx, job, given);
+          return JobsApi.startEvenIfPaused(
+              tx, job, null, CallArguments.traced(tx, job, given, trace));
+        }));
   }
 
   @Override
@@ -201,11 +199,10 @@ public record WorkersApi(Host host) implements WorkerOperations {
     boolean sharesSlot = job.spec().effectiveJob().concurrentRuns() <= 1;
     return state.tasksOf(job.id()).stream()
         .filter(task -> task.iteration() == run.iteration() && task.holdsNode())
-        .anyMatch(
-            task -> {
-              Node node = state.node(Objects.requireNonNull(task.nodeId()));
-              return !sharesSlot || (node != null && !LostTasks.includes(state, task, node));
-            });
+        .anyMatch(task -> {
+          Node node = state.node(Objects.requireNonNull(task.nodeId()));
+          return !sharesSlot || (node != null && !LostTasks.includes(state, task, node));
+        });
   }
 
   private static String keyOf(Service job, JobRun run) {

@@ -169,9 +169,8 @@ public final class CallInvariants {
     view.records(ScenarioClients.ORDER).forEach(order -> orders.put(order.name(), text(order)));
     watches.stream()
         .filter(watch -> !watch.orders.equals(orders))
-        .forEach(
-            watch ->
-                breach.accept(COMPLETE_WATCH, "a watch shows " + watch.orders + ", not " + orders));
+        .forEach(watch ->
+            breach.accept(COMPLETE_WATCH, "a watch shows " + watch.orders + ", not " + orders));
     if (!inOrder.isEmpty()) {
       breach.accept(IN_ORDER, "the calls " + inOrder + " have not started");
     }

@@ -253,12 +253,11 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
       addresses = AddressPlan.none();
     }
     host.join(
-        submit(
-            tx -> {
-              assignRoles(tx);
-              Cluster fresh = new Cluster(ids().cluster(), Meta.NEW, options.cluster());
-              return addresses.bootstrap(tx, ids(), ClusterApi.syncUnlockKey(fresh, false));
-            }));
+        submit(tx -> {
+          assignRoles(tx);
+          Cluster fresh = new Cluster(ids().cluster(), Meta.NEW, options.cluster());
+          return addresses.bootstrap(tx, ids(), ClusterApi.syncUnlockKey(fresh, false));
+        }));
     BackendRelays relays =
         faults != null && addresses.isLeased() ? faults.relay(addresses.ports()) : null;
     resources.own(network).start(addresses, members::followedView, members.followedFeed(), relays);
@@ -306,12 +305,11 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private static Node.@Nullable ManagerStatus observe(ReplicatedLog log, Node node) {
     return log.members().stream()
         .filter(member -> member.id().equals(node.hostname()))
-        .map(
-            member ->
-                new Node.ManagerStatus(
-                    member.leader(),
-                    member.reachable(),
-                    Objects.requireNonNull(node.manager()).address()))
+        .map(member ->
+            new Node.ManagerStatus(
+                member.leader(),
+                member.reachable(),
+                Objects.requireNonNull(node.manager()).address()))
         .findFirst()
         .orElse(null);
   }
@@ -345,11 +343,10 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     NodeNetwork plane = network.add(node);
     String address = plane == null ? nodeAddress() : plane.address();
     return host.submit(tx -> identity(tx, node, address))
-        .thenApply(
-            id -> {
-              start.accept(assemble(id, node, address, plane));
-              return id;
-            });
+        .thenApply(id -> {
+          start.accept(assemble(id, node, address, plane));
+          return id;
+        });
   }
 
   /** Creates the runtime and the agent of a node, and returns the agent without starting it. */
@@ -464,11 +461,10 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
             .await(
                 view ->
                     localNodes.keySet().stream()
-                        .allMatch(
-                            id -> {
-                              Node node = view.node(id);
-                              return node != null && node.status().state() == NodeState.READY;
-                            }),
+                        .allMatch(id -> {
+                          Node node = view.node(id);
+                          return node != null && node.status().state() == NodeState.READY;
+                        }),
                 options.startTimeout());
     if (!ready) {
       throw new UnavailableException(
@@ -628,12 +624,11 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   public Map<String, String> nodeAddresses() {
     Map<String, String> byName = new TreeMap<>();
     View view = view();
-    localNodes.forEach(
-        (id, node) -> {
-          if (view.node(id) != null) {
-            byName.put(node.options.name(), node.address);
-          }
-        });
+    localNodes.forEach((id, node) -> {
+      if (view.node(id) != null) {
+        byName.put(node.options.name(), node.address);
+      }
+    });
     return new LinkedHashMap<>(byName);
   }
 

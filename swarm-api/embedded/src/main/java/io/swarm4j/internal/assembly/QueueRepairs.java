@@ -35,10 +35,9 @@ record QueueRepairs(Host host, RequestLedger ledger) {
       case SHORTEN_DEADLINE -> update(job -> withDeadline(job, Duration.ofSeconds(1)));
       case DROP_NOTE -> update(job -> withParameters(job, Map.of()));
       case CORRECT_JOB ->
-          update(
-              job ->
-                  withParameters(
-                      withDeadline(constrained(job, CONSTRAINT), DEADLINE), Map.of(NOTE, "")));
+          update(job ->
+              withParameters(
+                  withDeadline(constrained(job, CONSTRAINT), DEADLINE), Map.of(NOTE, "")));
       case ENQUEUE_WITH_NOTE ->
           ledger.enqueue(jobs, id, Map.of(NOTE, "urgent"), host.now().plusSeconds(5), KEY);
       case ENQUEUE_KEY_OF_NOTE -> ledger.enqueueInPlaceOfBlocked(jobs, id, KEY);
@@ -59,17 +58,16 @@ record QueueRepairs(Host host, RequestLedger ledger) {
     return ledger
         .enqueue(jobs, id + "." + count, Map.of(NOTE, "x".repeat(bytes)), null, null)
         .handle((stored, failure) -> failure)
-        .thenCompose(
-            failure -> {
-              if (failure == null) {
-                return fill(jobs, id, count + 1, bytes);
-              } else if (!(Failures.cause(failure) instanceof QuotaExceededException)) {
-                return CompletableFuture.failedFuture(failure);
-              }
-              return bytes == 0
-                  ? CompletableFuture.completedFuture(true)
-                  : fill(jobs, id, count + 1, bytes / 8);
-            });
+        .thenCompose(failure -> {
+          if (failure == null) {
+            return fill(jobs, id, count + 1, bytes);
+          } else if (!(Failures.cause(failure) instanceof QuotaExceededException)) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          return bytes == 0
+              ? CompletableFuture.completedFuture(true)
+              : fill(jobs, id, count + 1, bytes / 8);
+        });
   }
 
   private CompletionStage<?> update(UnaryOperator<ServiceSpec> change) {

@@ -141,13 +141,12 @@ public final class RequestLedger {
 
   /** Requires an operation on the job to succeed, whatever its queue holds. */
   CompletionStage<?> admitted(String operation, CompletionStage<?> result) {
-    return result.handle(
-        (value, failure) -> {
-          if (failure != null) {
-            breach.accept(ADMITTED, operation + " has failed with " + failure);
-          }
-          return true;
-        });
+    return result.handle((value, failure) -> {
+      if (failure != null) {
+        breach.accept(ADMITTED, operation + " has failed with " + failure);
+      }
+      return true;
+    });
   }
 
   /**
@@ -176,11 +175,10 @@ public final class RequestLedger {
     String id = recentTimed(number);
     maybeCancelled.add(id);
     return host.submit(tx -> RequestWrites.cancel(tx, QUEUED_JOB, id))
-        .thenAccept(
-            done -> {
-              maybeCancelled.remove(id);
-              require(!done || ended.add(id), ONCE, id, "was cancelled after its end");
-            });
+        .thenAccept(done -> {
+          maybeCancelled.remove(id);
+          require(!done || ended.add(id), ONCE, id, "was cancelled after its end");
+        });
   }
 
   CompletionStage<?> postpone(Host host, int number) {
@@ -197,20 +195,18 @@ public final class RequestLedger {
   }
 
   CompletionStage<?> retry(Host host) {
-    return host.submit(
-        tx -> {
-          list(tx, JobRequest.State.FAILED, 1)
-              .forEach(failed -> RequestWrites.retry(tx, QUEUED_JOB, failed.id()));
-          return true;
-        });
+    return host.submit(tx -> {
+      list(tx, JobRequest.State.FAILED, 1)
+          .forEach(failed -> RequestWrites.retry(tx, QUEUED_JOB, failed.id()));
+      return true;
+    });
   }
 
   CompletionStage<?> cancelAttempt(Host host) {
     return host.submit(tx -> list(tx, JobRequest.State.RUNNING, 1))
-        .thenCompose(
-            running ->
-                new JobsApi(host)
-                    .cancelAsync(QUEUED_JOB, running.isEmpty() ? 0 : running.get(0).run()));
+        .thenCompose(running ->
+            new JobsApi(host)
+                .cancelAsync(QUEUED_JOB, running.isEmpty() ? 0 : running.get(0).run()));
   }
 
   private List<JobRequest> list(State state, JobRequest.@Nullable State wanted, int limit) {

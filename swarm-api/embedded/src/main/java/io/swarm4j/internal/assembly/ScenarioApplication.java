@@ -143,13 +143,12 @@ public final class ScenarioApplication implements SimulatedPlatform {
         wrong.add("service " + service.name() + " has outlived its record");
       }
     }
-    apps.forEach(
-        (app, release) -> {
-          Service service = view.serviceNamed(app);
-          if (atRest && (service == null || !service.spec().equals(service(app, release)))) {
-            wrong.add("the controller has not brought " + app + " to release " + release);
-          }
-        });
+    apps.forEach((app, release) -> {
+      Service service = view.serviceNamed(app);
+      if (atRest && (service == null || !service.spec().equals(service(app, release)))) {
+        wrong.add("the controller has not brought " + app + " to release " + release);
+      }
+    });
     return wrong;
   }
 

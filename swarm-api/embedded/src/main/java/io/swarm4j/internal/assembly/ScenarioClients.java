@@ -223,12 +223,11 @@ public final class ScenarioClients implements SimulatedCallers {
 
     private void expect(String id, CompletionStage<?> result) {
       var unused =
-          result.whenComplete(
-              (value, failure) -> {
-                if (failure != null) {
-                  invariants.failed(id, Failures.cause(failure));
-                }
-              });
+          result.whenComplete((value, failure) -> {
+            if (failure != null) {
+              invariants.failed(id, Failures.cause(failure));
+            }
+          });
     }
 
     /**

@@ -433,15 +433,10 @@ public record Convergences(
     view.tasksOf(service.id()).stream()
         .filter(task -> task.isDesiredAlive() && !StaleImages.noteOf(task).isEmpty())
         .sorted(Comparator.comparing(Task::slot))
-        .forEach(
-            task ->
-                all.add(
-                    new Problem(
-                        task.id(),
-                        view.nameOf(task),
-                        task.state(),
-                        null,
-                        StaleImages.noteOf(task))));
+        .forEach(task ->
+            all.add(
+                new Problem(
+                    task.id(), view.nameOf(task), task.state(), null, StaleImages.noteOf(task))));
     return all;
   }
 

@@ -71,14 +71,13 @@ public final class ServiceProblems {
   static List<Problem> stopping(View view, Service service) {
     return view.tasksOf(service.id()).stream()
         .filter(task -> task.status().isStopping() && !task.isDesiredAlive())
-        .map(
-            task ->
-                new Problem(
-                    task.id(),
-                    view.nameOf(task),
-                    task.state(),
-                    task.status().reason(),
-                    "it is stopping: " + task.status().err()))
+        .map(task ->
+            new Problem(
+                task.id(),
+                view.nameOf(task),
+                task.state(),
+                task.status().reason(),
+                "it is stopping: " + task.status().err()))
         .toList();
   }
 

@@ -57,14 +57,13 @@ public final class SpreadNotices {
             .filter(node -> node.isSchedulable() && eligibility.allows(service.spec(), node))
             .toList();
     List<Notice> notices = new ArrayList<>();
-    followers.forEach(
-        (id, count) -> {
-          Node node = state.node(id);
-          if (node != null && count > 1) {
-            missed(service, running, node, usable)
-                .ifPresent(preference -> notices.add(notice(service, node, count, preference)));
-          }
-        });
+    followers.forEach((id, count) -> {
+      Node node = state.node(id);
+      if (node != null && count > 1) {
+        missed(service, running, node, usable)
+            .ifPresent(preference -> notices.add(notice(service, node, count, preference)));
+      }
+    });
     return notices;
   }
 

@@ -47,11 +47,10 @@ public final class VolumeExplainer {
     String waiting =
         names(
             view.tasksOn(volume.home()).stream()
-                .filter(
-                    task ->
-                        task.isDesiredAlive()
-                            && (task.state() == TaskState.PENDING
-                                || TaskWaits.isWaitingForVolume(task)))
+                .filter(task ->
+                    task.isDesiredAlive()
+                        && (task.state() == TaskState.PENDING
+                            || TaskWaits.isWaitingForVolume(task)))
                 .filter(task -> isHeldByData(view, task))
                 .filter(task -> VolumeCatalog.names(view, task).contains(volume.name()))
                 .map(view::nameOf));
@@ -123,14 +122,13 @@ public final class VolumeExplainer {
     return view.tasksOf(service.id()).stream()
         .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
         .sorted(Comparator.comparing(Task::slot))
-        .map(
-            task ->
-                new Problem(
-                    task.id(),
-                    view.nameOf(task),
-                    task.state(),
-                    null,
-                    VolumeFindings.awayFromData(view, task)))
+        .map(task ->
+            new Problem(
+                task.id(),
+                view.nameOf(task),
+                task.state(),
+                null,
+                VolumeFindings.awayFromData(view, task)))
         .filter(problem -> !problem.text().isEmpty())
         .toList();
   }

@@ -102,16 +102,15 @@ final class AgentLink implements Managers.Link {
 
   @Override
   public void close() {
-    loop.execute(
-        () -> {
-          if (established) {
-            up.send(this::end);
-          } else if (!over) {
-            // Closes the link at once without notifying the manager, because the handshake with the
-            // manager has not succeeded.
-            end();
-          }
-        });
+    loop.execute(() -> {
+      if (established) {
+        up.send(this::end);
+      } else if (!over) {
+        // Closes the link at once without notifying the manager, because the handshake with the
+        // manager has not succeeded.
+        end();
+      }
+    });
   }
 
   /** One direction of the connection, with the messages that wait to be delivered. */
@@ -127,11 +126,10 @@ final class AgentLink implements Managers.Link {
     }
 
     void send(Runnable delivery) {
-      loop.execute(
-          () -> {
-            queue.add(new Message(loop.now(), delivery));
-            deliver();
-          });
+      loop.execute(() -> {
+        queue.add(new Message(loop.now(), delivery));
+        deliver();
+      });
     }
 
     void deliver() {

@@ -170,13 +170,11 @@ final class FaultCoverage {
                 && (other.equals(owner) || !rule.test(owner, other));
     return peers()
         .filter(other -> !other.equals(task))
-        .anyMatch(
-            other ->
-                rules.stream()
-                    .anyMatch(
-                        rule ->
-                            misses.test(rule::matches, other)
-                                || misses.test((from, to) -> rule.matches(to, from), other)));
+        .anyMatch(other ->
+            rules.stream()
+                .anyMatch(rule ->
+                    misses.test(rule::matches, other)
+                        || misses.test((from, to) -> rule.matches(to, from), other)));
   }
 
   /** Checks whether the rules match the traffic between a task and a client on the task's node. */
@@ -206,28 +204,25 @@ final class FaultCoverage {
     peersOf(task.service())
         .filter(peer -> !peer.slot().equals(task.slot()))
         .forEach(peer -> callable.put(peer, "they belong to one service"));
-    destinations.forEach(
-        (destination, reason) -> {
-          LocalTask called = tasks.at(Ip.of(destination.getAddress()));
-          if (called != null) {
-            callable.putIfAbsent(called.peer(), reason);
-            return;
-          }
-          for (Service service : view.services()) {
-            if (isBalancedAt(service, destination)) {
-              // Adds the backends for which a fault would be missed. Traffic through the load
-              // balancer does pass the fault injection relays, but the relays attribute it to a
-              // node instead of the calling task. A fault is therefore missed only if its rule
-              // matches the task and does not match every node.
-              peersOf(service.qualifiedName())
-                  .filter(
-                      backend ->
-                          !nodes(view)
-                              .allMatch(node -> rulesAlsoApplyToNode(rules, task, node, backend)))
-                  .forEach(backend -> callable.putIfAbsent(backend, reason));
-            }
-          }
-        });
+    destinations.forEach((destination, reason) -> {
+      LocalTask called = tasks.at(Ip.of(destination.getAddress()));
+      if (called != null) {
+        callable.putIfAbsent(called.peer(), reason);
+        return;
+      }
+      for (Service service : view.services()) {
+        if (isBalancedAt(service, destination)) {
+          // Adds the backends for which a fault would be missed. Traffic through the load
+          // balancer does pass the fault injection relays, but the relays attribute it to a
+          // node instead of the calling task. A fault is therefore missed only if its rule
+          // matches the task and does not match every node.
+          peersOf(service.qualifiedName())
+              .filter(backend ->
+                  !nodes(view).allMatch(node -> rulesAlsoApplyToNode(rules, task, node, backend)))
+              .forEach(backend -> callable.putIfAbsent(backend, reason));
+        }
+      }
+    });
     return callable;
   }
 
@@ -247,10 +242,9 @@ final class FaultCoverage {
   private static boolean rulesAlsoApplyToNode(
       List<TrafficRule> rules, Peer task, Peer node, Peer backend) {
     return rules.stream()
-        .allMatch(
-            rule ->
-                (!rule.matches(task, backend) || rule.matches(node, backend))
-                    && (!rule.matches(backend, task) || rule.matches(backend, node)));
+        .allMatch(rule ->
+            (!rule.matches(task, backend) || rule.matches(node, backend))
+                && (!rule.matches(backend, task) || rule.matches(backend, node)));
   }
 
   private static boolean apply(List<TrafficRule> rules, Peer one, Peer other) {

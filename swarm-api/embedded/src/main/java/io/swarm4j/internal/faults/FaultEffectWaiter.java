@@ -29,11 +29,10 @@ record FaultEffectWaiter(Rules rules, LocalTasks tasks, NodePower power, List<St
    * @param names selects the nodes by host name
    */
   void awaitNodes(Predicate<String> names) {
-    await(
-        view ->
-            view.nodes().stream()
-                .filter(node -> names.test(node.hostname()) && canReport(node.hostname()))
-                .allMatch(node -> isSettled(view, node)));
+    await(view ->
+        view.nodes().stream()
+            .filter(node -> names.test(node.hostname()) && canReport(node.hostname()))
+            .allMatch(node -> isSettled(view, node)));
   }
 
   private boolean isSettled(View view, Node node) {
@@ -53,22 +52,20 @@ record FaultEffectWaiter(Rules rules, LocalTasks tasks, NodePower power, List<St
    * can no longer report to the managers.
    */
   void awaitEnd(TaskId id, String node) {
-    await(
-        view -> {
-          Task task = view.task(id);
-          return task == null
-              || task.state().isTerminal()
-              || task.status().isStopping()
-              || !canReport(node);
-        });
+    await(view -> {
+      Task task = view.task(id);
+      return task == null
+          || task.state().isTerminal()
+          || task.status().isStopping()
+          || !canReport(node);
+    });
   }
 
   private boolean canReport(String node) {
     return power.hasAgent(node)
         && managers.stream()
-            .anyMatch(
-                manager ->
-                    rules.canCommunicate(node, manager) && rules.hasQuorum(manager, managers));
+            .anyMatch(manager ->
+                rules.canCommunicate(node, manager) && rules.hasQuorum(manager, managers));
   }
 
   private void await(Predicate<View> condition) {

@@ -100,11 +100,10 @@ public final class FaultInjection implements AutoCloseable {
    */
   private void enforce() {
     relayLoop
-        .submit(
-            done -> {
-              relayLoop.advanceAll();
-              done.complete(true);
-            })
+        .submit(done -> {
+          relayLoop.advanceAll();
+          done.complete(true);
+        })
         .exceptionally(closed -> false)
         .join();
     packets.enforce();

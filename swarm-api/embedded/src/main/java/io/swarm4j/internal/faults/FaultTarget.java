@@ -96,10 +96,8 @@ record FaultTarget(Kind kind, String name) implements Predicate<Peer> {
     return dot < 0
         ? List.of()
         : services(view, name.substring(0, dot)).stream()
-            .filter(
-                service ->
-                    view.slotsOf(service.id()).stream()
-                        .anyMatch(key -> key.toString().equals(slot)))
+            .filter(service ->
+                view.slotsOf(service.id()).stream().anyMatch(key -> key.toString().equals(slot)))
             .map(service -> new FaultTarget(Kind.SLOT, service.qualifiedName() + "." + slot))
             .toList();
   }

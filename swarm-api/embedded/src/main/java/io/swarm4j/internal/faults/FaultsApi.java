@@ -191,11 +191,10 @@ final class FaultsApi implements TrackedFaults {
 
   @Override
   public void loseDisk(String name) {
-    begin(
-        () -> {
-          processes.loseDisk(name);
-          return ProcessFaults.NOTHING_TO_END;
-        });
+    begin(() -> {
+      processes.loseDisk(name);
+      return ProcessFaults.NOTHING_TO_END;
+    });
   }
 
   @Override
@@ -205,11 +204,10 @@ final class FaultsApi implements TrackedFaults {
 
   @Override
   public void powerOn(String node) {
-    begin(
-        () -> {
-          processes.powerOn(node);
-          return ProcessFaults.NOTHING_TO_END;
-        });
+    begin(() -> {
+      processes.powerOn(node);
+      return ProcessFaults.NOTHING_TO_END;
+    });
   }
 
   @Override

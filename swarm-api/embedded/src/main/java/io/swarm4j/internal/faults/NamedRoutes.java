@@ -75,9 +75,8 @@ final class NamedRoutes {
         tasks.stream()
             .filter(task -> port > 0 && to(task, port).target() == null)
             .filter(routes.tasks()::isContainer)
-            .map(
-                task ->
-                    task.container().probe(new Probe.Tcp(port), PROBE_LIMIT).toCompletableFuture())
+            .map(task ->
+                task.container().probe(new Probe.Tcp(port), PROBE_LIMIT).toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
   }
 

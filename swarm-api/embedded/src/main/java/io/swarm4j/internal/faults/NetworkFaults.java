@@ -69,10 +69,9 @@ final class NetworkFaults {
     }
     coverage
         .findBypass(added)
-        .ifPresent(
-            why -> {
-              throw new ConflictException(text + " is refused, because it " + why);
-            });
+        .ifPresent(why -> {
+          throw new ConflictException(text + " is refused, because it " + why);
+        });
     ActiveFault fault = active.create(text, added, Target.NETWORK, null, () -> {});
     fault.includesApplication = namesApplication || named.size() == 1;
     rules.add(added);

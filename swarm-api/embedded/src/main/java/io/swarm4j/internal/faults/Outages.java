@@ -129,10 +129,9 @@ final class Outages {
       if (targets.contains(new FaultTarget(FaultTarget.Kind.SERVICE, name))
           || (!view.slotsOf(service.id()).isEmpty()
               && view.slotsOf(service.id()).stream()
-                  .allMatch(
-                      slot ->
-                          targets.contains(
-                              new FaultTarget(FaultTarget.Kind.SLOT, name + "." + slot))))) {
+                  .allMatch(slot ->
+                      targets.contains(
+                          new FaultTarget(FaultTarget.Kind.SLOT, name + "." + slot))))) {
         down.add(service.id());
       }
     }

@@ -99,14 +99,13 @@ final class PacketSwitch implements PacketFaults {
   /** Drops the packets that are still on their way from or to a task that has ended. */
   private void closeLines(@Nullable End ended) {
     if (ended != null) {
-      loop.execute(
-          () -> {
-            for (List<End> pair : List.copyOf(lines.keySet())) {
-              if (pair.contains(ended)) {
-                lines.remove(pair).close();
-              }
-            }
-          });
+      loop.execute(() -> {
+        for (List<End> pair : List.copyOf(lines.keySet())) {
+          if (pair.contains(ended)) {
+            lines.remove(pair).close();
+          }
+        }
+      });
     }
   }
 

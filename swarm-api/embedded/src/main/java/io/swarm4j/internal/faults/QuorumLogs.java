@@ -210,10 +210,8 @@ final class QuorumLogs {
     public List<? extends Member> members() {
       synchronized (QuorumLogs.this) {
         return members.stream()
-            .map(
-                other ->
-                    new Standing(
-                        other.name, other == leader, rules.canCommunicate(name, other.name)))
+            .map(other ->
+                new Standing(other.name, other == leader, rules.canCommunicate(name, other.name)))
             .toList();
       }
     }

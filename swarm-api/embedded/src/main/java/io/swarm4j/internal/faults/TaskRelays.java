@@ -131,16 +131,15 @@ final class TaskRelays implements BackendRelays {
   private InetSocketAddress port(Key key, Supplier<@Nullable Route> route, Route first)
       throws IOException {
     Supplier<Route> latest = () -> Objects.requireNonNullElse(route.get(), first);
-    return call(
-        result -> {
-          Opened opened = ports.get(key);
-          if (opened == null) {
-            opened = open(key.use(), latest);
-            ports.put(key, opened);
-          }
-          loop.advance(opened.relay());
-          result.complete(opened.address());
-        });
+    return call(result -> {
+      Opened opened = ports.get(key);
+      if (opened == null) {
+        opened = open(key.use(), latest);
+        ports.put(key, opened);
+      }
+      loop.advance(opened.relay());
+      result.complete(opened.address());
+    });
   }
 
   private Opened open(Use use, Supplier<Route> route) throws IOException {
@@ -199,14 +198,13 @@ final class TaskRelays implements BackendRelays {
   private Route route(Choice choice, RelaySockets callers) throws IOException {
     Peer backend = routes.peerOf(TaskId.parse(choice.backend()));
     Optional<Route> front =
-        call(
-            result -> {
-              RelaySockets.Caller caller = callers.at(choice.client());
-              if (caller != null && caller.route().kind() == Route.Kind.VIRTUAL) {
-                caller.balanced().accept(backend);
-              }
-              result.complete(Optional.ofNullable(caller).map(RelaySockets.Caller::route));
-            });
+        call(result -> {
+          RelaySockets.Caller caller = callers.at(choice.client());
+          if (caller != null && caller.route().kind() == Route.Kind.VIRTUAL) {
+            caller.balanced().accept(backend);
+          }
+          result.complete(Optional.ofNullable(caller).map(RelaySockets.Caller::route));
+        });
     Peer from = front.map(Route::behindBalancer).orElseGet(() -> routes.client(choice.frontend()));
     return new Route(from, backend, Route.Kind.DIRECT, null, null, choice.address());
   }

@@ -75,14 +75,12 @@ final class TaskSignals {
   private String send(String signal, List<LocalTask> tasks) {
     List<CompletableFuture<String>> sent =
         tasks.stream()
-            .map(
-                task ->
-                    task.container()
-                        .signal(signal)
-                        .handle(
-                            (done, failure) ->
-                                failure == null ? "" : "" + Failures.cause(failure).getMessage())
-                        .toCompletableFuture())
+            .map(task ->
+                task.container()
+                    .signal(signal)
+                    .handle((done, failure) ->
+                        failure == null ? "" : "" + Failures.cause(failure).getMessage())
+                    .toCompletableFuture())
             .toList();
     return sent.stream()
         .map(waiting::join)

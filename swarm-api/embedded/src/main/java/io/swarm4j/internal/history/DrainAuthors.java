@@ -66,9 +66,8 @@ public final class DrainAuthors {
         List<Integer> indexes = entriesWithoutAuthor.remove(cause);
         String actor = step.authorOf(node.id());
         if (indexes != null && !actor.isEmpty()) {
-          indexes.forEach(
-              index ->
-                  newestFirst.set(index, newestFirst.get(index).withCause(cause + " by " + actor)));
+          indexes.forEach(index ->
+              newestFirst.set(index, newestFirst.get(index).withCause(cause + " by " + actor)));
         }
       }
     }

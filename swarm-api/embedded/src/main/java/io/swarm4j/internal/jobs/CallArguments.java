@@ -53,10 +53,9 @@ public final class CallArguments {
     }
     return faults.isEmpty()
             || declarations(state, spec)
-                .anyMatch(
-                    each ->
-                        each.effectiveJob().faults(given).isEmpty()
-                            && !WorkerDeclarations.isApplied(each, spec))
+                .anyMatch(each ->
+                    each.effectiveJob().faults(given).isEmpty()
+                        && !WorkerDeclarations.isApplied(each, spec))
         ? List.of()
         : faults;
   }

@@ -91,11 +91,10 @@ public final class CallQueue implements Reconciler {
   record Ticket(Instant deadline, String actor, Map<String, String> parameters) {
     private Payload encode() {
       List<byte[]> texts = new ArrayList<>(List.of(actor.getBytes(StandardCharsets.UTF_8)));
-      parameters.forEach(
-          (name, value) -> {
-            texts.add(name.getBytes(StandardCharsets.UTF_8));
-            texts.add(value.getBytes(StandardCharsets.UTF_8));
-          });
+      parameters.forEach((name, value) -> {
+        texts.add(name.getBytes(StandardCharsets.UTF_8));
+        texts.add(value.getBytes(StandardCharsets.UTF_8));
+      });
       ByteBuffer out =
           ByteBuffer.allocate(
               Long.BYTES + texts.stream().mapToInt(text -> Integer.BYTES + text.length).sum());

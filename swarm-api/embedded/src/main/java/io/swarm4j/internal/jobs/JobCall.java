@@ -182,12 +182,11 @@ final class JobCall {
   private void end(Timer limit, Runnable unregister) {
     limit.cancel();
     unregister.run();
-    loop.execute(
-        () -> {
-          if (watch != null) {
-            Closeables.quietly(watch);
-          }
-        });
+    loop.execute(() -> {
+      if (watch != null) {
+        Closeables.quietly(watch);
+      }
+    });
   }
 
   private void request() {

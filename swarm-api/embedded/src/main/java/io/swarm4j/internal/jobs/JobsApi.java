@@ -183,11 +183,10 @@ public record JobsApi(Host host) implements Jobs {
 
   private void write(Consumer<Transaction> change) {
     host.join(
-        host.submit(
-            tx -> {
-              change.accept(tx);
-              return true;
-            }));
+        host.submit(tx -> {
+          change.accept(tx);
+          return true;
+        }));
   }
 
   @Override
@@ -215,18 +214,17 @@ public record JobsApi(Host host) implements Jobs {
 
   @Override
   public CompletionStage<JobRun> cancelAsync(String job, int iteration) {
-    return host.submit(
-        tx -> {
-          Service service = find(Lookup.TO_CHANGE, tx, job);
-          JobRun run = run(service, iteration);
-          RequestWrites.giveUp(tx, service, run);
-          if (!run.isActive()) {
-            return run;
-          }
-          return run(
-              JobWrites.end(tx, service, run, JobRun.State.CANCELLED, "cancelled on request"),
-              iteration);
-        });
+    return host.submit(tx -> {
+      Service service = find(Lookup.TO_CHANGE, tx, job);
+      JobRun run = run(service, iteration);
+      RequestWrites.giveUp(tx, service, run);
+      if (!run.isActive()) {
+        return run;
+      }
+      return run(
+          JobWrites.end(tx, service, run, JobRun.State.CANCELLED, "cancelled on request"),
+          iteration);
+    });
   }
 
   public static Service find(State state, String job) {
@@ -291,18 +289,17 @@ public record JobsApi(Host host) implements Jobs {
     JobRun known = run(service, iteration);
     return host.watches()
         .awaitAsync(view -> !isActive(view, service.id(), iteration), timeout)
-        .thenApply(
-            inTime -> {
-              Service now = host.known().service(service.id());
-              JobRun latest = now == null || now.job() == null ? null : now.job().run(iteration);
-              if (now == null || latest == null) {
-                return known;
-              } else if (!latest.isActive()) {
-                return withLastError(host.known(), now, latest);
-              }
-              String problem = lastProblem(host, host.known(), now, iteration);
-              return problem.isEmpty() ? latest : latest.withMessage(problem);
-            });
+        .thenApply(inTime -> {
+          Service now = host.known().service(service.id());
+          JobRun latest = now == null || now.job() == null ? null : now.job().run(iteration);
+          if (now == null || latest == null) {
+            return known;
+          } else if (!latest.isActive()) {
+            return withLastError(host.known(), now, latest);
+          }
+          String problem = lastProblem(host, host.known(), now, iteration);
+          return problem.isEmpty() ? latest : latest.withMessage(problem);
+        });
   }
 
   /**
@@ -320,13 +317,12 @@ public record JobsApi(Host host) implements Jobs {
         view.tasksOf(job.id()).stream().filter(task -> runs.contains(task.iteration())).toList();
     Set<TaskId> ids = tasks.stream().map(Task::id).collect(Collectors.toSet());
     return lastError(view, tasks.stream())
-        .orElseGet(
-            () ->
-                host.convergenceOf(view, job, Duration.ZERO).account(job).problems().stream()
-                    .filter(problem -> problem.task() == null || ids.contains(problem.task()))
-                    .map(Object::toString)
-                    .findFirst()
-                    .orElse(""));
+        .orElseGet(() ->
+            host.convergenceOf(view, job, Duration.ZERO).account(job).problems().stream()
+                .filter(problem -> problem.task() == null || ids.contains(problem.task()))
+                .map(Object::toString)
+                .findFirst()
+                .orElse(""));
   }
 
   /**

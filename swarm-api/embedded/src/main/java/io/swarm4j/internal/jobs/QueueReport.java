@@ -134,9 +134,8 @@ public final class QueueReport {
         || state.nodes().stream()
             .filter(Node::isSchedulable)
             .flatMap(node -> Stream.ofNullable(WorkerDeclarations.of(node, job.spec())))
-            .anyMatch(
-                declared ->
-                    WorkerDeclarations.understands(declared, job.spec(), withoutValues(names)));
+            .anyMatch(declared ->
+                WorkerDeclarations.understands(declared, job.spec(), withoutValues(names)));
   }
 
   private static Map<String, String> withoutValues(List<String> names) {

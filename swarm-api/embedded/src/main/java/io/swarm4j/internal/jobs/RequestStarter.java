@@ -100,12 +100,8 @@ public final class RequestStarter implements Reconciler {
             ? clock.onAdvance(later -> dirty.addAll(queues.keySet()))
             : Timer.NONE;
     Stream.concat(Stream.of(Scope.DEFAULT), tx.scopes().stream().map(Scope::name))
-        .forEach(
-            scope ->
-                RequestTable.of(tx, scope)
-                    .queues()
-                    .keys()
-                    .forEach(job -> touch(new Name(scope, job))));
+        .forEach(scope ->
+            RequestTable.of(tx, scope).queues().keys().forEach(job -> touch(new Name(scope, job))));
   }
 
   private Served touch(Name name) {

@@ -155,14 +155,13 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   @Override
   public AddressPlan plan() {
     CompletableFuture<AddressPlan> taken = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          try {
-            taken.complete(possible ? plane.lease(name, null) : AddressPlan.none());
-          } catch (RuntimeException refused) {
-            taken.completeExceptionally(refused);
-          }
-        });
+    loop.execute(() -> {
+      try {
+        taken.complete(possible ? plane.lease(name, null) : AddressPlan.none());
+      } catch (RuntimeException refused) {
+        taken.completeExceptionally(refused);
+      }
+    });
     return new Waiting(time).join(taken);
   }
 
@@ -235,13 +234,12 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   @Override
   public void close() {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          leading = null;
-          closed = true;
-          plane.close();
-          done.complete(null);
-        });
+    loop.execute(() -> {
+      leading = null;
+      closed = true;
+      plane.close();
+      done.complete(null);
+    });
     try {
       new Waiting(time).join(done, Duration.ofSeconds(10));
     } finally {
@@ -285,16 +283,15 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   private static List<PortProblem> withoutAddresses(View view) {
     return EndpointTable.of(view).frontends().stream()
         .filter(place -> place.address() == null)
-        .map(
-            place ->
-                new PortProblem(
-                    Objects.requireNonNull(view.service(place.service())).name(),
-                    "",
-                    InetSocketAddress.createUnresolved("127.0.0.1", place.port()),
-                    "nodes that are processes of one machine need loopback addresses of their own,"
-                        + " which Linux has after 'ip address add 127.0.0.1/8 dev lo'; run that"
-                        + " command and create a new swarm, or start all nodes in one JVM",
-                    Objects.requireNonNull(view.service(place.service())).scope()))
+        .map(place ->
+            new PortProblem(
+                Objects.requireNonNull(view.service(place.service())).name(),
+                "",
+                InetSocketAddress.createUnresolved("127.0.0.1", place.port()),
+                "nodes that are processes of one machine need loopback addresses of their own,"
+                    + " which Linux has after 'ip address add 127.0.0.1/8 dev lo'; run that"
+                    + " command and create a new swarm, or start all nodes in one JVM",
+                Objects.requireNonNull(view.service(place.service())).scope()))
         .toList();
   }
 }

@@ -142,33 +142,30 @@ public final class NodeNetworks implements ManagerNetwork {
     long intended = views.get().revision();
     List<CompletableFuture<Diagnosis>> all = new ArrayList<>();
     new TreeMap<>(byNode)
-        .forEach(
-            (name, network) -> {
-              CompletableFuture<Diagnosis> one =
-                  network
-                      .diagnose(repair)
-                      .thenCombine(
-                          network.notices(),
-                          (found, notices) ->
-                              new Diagnosis(
-                                  name, intended, network.appliedRevision(), found, "", notices))
-                      .exceptionally(
-                          failure ->
-                              diagnosis(
-                                  name, network, intended, List.of(), "" + Failures.cause(failure)))
-                      .toCompletableFuture();
-              loop.schedule(
-                  DIAGNOSIS_LIMIT,
-                  () ->
-                      one.complete(
-                          diagnosis(
-                              name,
-                              network,
-                              intended,
-                              List.of(),
-                              "no answer within " + Durations.rounded(DIAGNOSIS_LIMIT))));
-              all.add(one);
-            });
+        .forEach((name, network) -> {
+          CompletableFuture<Diagnosis> one =
+              network
+                  .diagnose(repair)
+                  .thenCombine(
+                      network.notices(),
+                      (found, notices) ->
+                          new Diagnosis(
+                              name, intended, network.appliedRevision(), found, "", notices))
+                  .exceptionally(failure ->
+                      diagnosis(name, network, intended, List.of(), "" + Failures.cause(failure)))
+                  .toCompletableFuture();
+          loop.schedule(
+              DIAGNOSIS_LIMIT,
+              () ->
+                  one.complete(
+                      diagnosis(
+                          name,
+                          network,
+                          intended,
+                          List.of(),
+                          "no answer within " + Durations.rounded(DIAGNOSIS_LIMIT))));
+          all.add(one);
+        });
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
         .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
   }

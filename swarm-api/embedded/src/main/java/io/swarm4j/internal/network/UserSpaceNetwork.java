@@ -52,11 +52,9 @@ public abstract class UserSpaceNetwork implements ManagerNetwork {
         ? fallback().diagnose(repair)
         : plane
             .inspect(repair)
-            .thenApply(
-                seen ->
-                    List.of(
-                        new Diagnosis(
-                            name, seen.intended(), seen.applied(), seen.differences(), "")));
+            .thenApply(seen ->
+                List.of(
+                    new Diagnosis(name, seen.intended(), seen.applied(), seen.differences(), "")));
   }
 
   @Override
@@ -77,10 +75,9 @@ public abstract class UserSpaceNetwork implements ManagerNetwork {
     return plane == null
         ? fallback().portProblems()
         : plane.closedPorts().stream()
-            .map(
-                port ->
-                    new PortProblem(
-                        port.service(), port.node(), port.address(), port.cause(), port.scope()))
+            .map(port ->
+                new PortProblem(
+                    port.service(), port.node(), port.address(), port.cause(), port.scope()))
             .toList();
   }
 }

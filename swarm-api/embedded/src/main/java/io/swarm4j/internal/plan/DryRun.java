@@ -133,12 +133,11 @@ public final class DryRun implements AutoCloseable {
   private <T> T submit(Function<Transaction, T> change) {
     return new Waiting(time)
         .join(
-            control.submit(
-                tx -> {
-                  T stored = change.apply(tx);
-                  begun = true;
-                  return stored;
-                }));
+            control.submit(tx -> {
+              T stored = change.apply(tx);
+              begun = true;
+              return stored;
+            }));
   }
 
   /**
@@ -221,27 +220,25 @@ public final class DryRun implements AutoCloseable {
     View view = store.view();
     return courses.keySet().stream()
         .flatMap(service -> view.tasksOf(service).stream())
-        .noneMatch(
-            task ->
-                task.isDesiredAlive()
-                    && task.state().isBefore(TaskState.RUNNING)
-                    && !TaskWaits.isUnschedulable(task));
+        .noneMatch(task ->
+            task.isDesiredAlive()
+                && task.state().isBefore(TaskState.RUNNING)
+                && !TaskWaits.isUnschedulable(task));
   }
 
   private List<ServiceMoves> moves() {
     List<ServiceMoves> moves = new ArrayList<>();
-    courses.forEach(
-        (id, course) -> {
-          Service service = store.view().service(id);
-          if (service != null) {
-            moves.add(
-                new ServiceMoves(
-                    service.qualifiedName(),
-                    TaskTally.wanted(store.view(), service, placement.eligibility()),
-                    course.fewestRunning,
-                    course.steps));
-          }
-        });
+    courses.forEach((id, course) -> {
+      Service service = store.view().service(id);
+      if (service != null) {
+        moves.add(
+            new ServiceMoves(
+                service.qualifiedName(),
+                TaskTally.wanted(store.view(), service, placement.eligibility()),
+                course.fewestRunning,
+                course.steps));
+      }
+    });
     moves.sort(Comparator.comparing(ServiceMoves::service));
     return moves;
   }

@@ -75,14 +75,13 @@ public final class RebalancePlanner {
 
   private static List<NodeTasks> nodes(State state, Map<NodeId, Integer> gains) {
     List<NodeTasks> nodes = new ArrayList<>();
-    gains.forEach(
-        (id, gain) -> {
-          Node node = state.node(id);
-          int before = (int) state.tasksOn(id).stream().filter(Task::isDesiredAlive).count();
-          if (node != null && gain != 0) {
-            nodes.add(new NodeTasks(node.hostname(), before, before + gain));
-          }
-        });
+    gains.forEach((id, gain) -> {
+      Node node = state.node(id);
+      int before = (int) state.tasksOn(id).stream().filter(Task::isDesiredAlive).count();
+      if (node != null && gain != 0) {
+        nodes.add(new NodeTasks(node.hostname(), before, before + gain));
+      }
+    });
     nodes.sort(Comparator.comparing(NodeTasks::node));
     return nodes;
   }

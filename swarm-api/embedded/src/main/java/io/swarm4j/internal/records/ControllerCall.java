@@ -122,30 +122,28 @@ public final class ControllerCall {
 
   private void commit(Draft draft, BooleanSupplier fence) {
     draft
-        .<Optional<Duration>>submit(
-            pins ->
-                tx -> {
-                  if (!fence.getAsBoolean()) {
-                    // Discards the controller's writes, because this manager may no longer be the
-                    // leader. The controller is called again after a pause, until the loss of
-                    // leadership has been detected.
-                    return Optional.of(PAUSE);
-                  }
-                  StoreTransaction whole = (StoreTransaction) Confinement.whole(tx);
-                  int start = whole.size();
-                  boolean done = draft.applyTo(tx, pins) != null;
-                  effect = effect(whole.journal().subList(start, whole.size()));
-                  revision = effect == Effect.NONE ? 0 : tx.revision();
-                  return Optional.ofNullable(done ? draft.again() : Duration.ZERO);
-                })
-        .whenComplete(
-            (again, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(failure);
-              } else {
-                result.complete(again.orElse(null));
+        .<Optional<Duration>>submit(pins ->
+            tx -> {
+              if (!fence.getAsBoolean()) {
+                // Discards the controller's writes, because this manager may no longer be the
+                // leader. The controller is called again after a pause, until the loss of
+                // leadership has been detected.
+                return Optional.of(PAUSE);
               }
-            });
+              StoreTransaction whole = (StoreTransaction) Confinement.whole(tx);
+              int start = whole.size();
+              boolean done = draft.applyTo(tx, pins) != null;
+              effect = effect(whole.journal().subList(start, whole.size()));
+              revision = effect == Effect.NONE ? 0 : tx.revision();
+              return Optional.ofNullable(done ? draft.again() : Duration.ZERO);
+            })
+        .whenComplete((again, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(failure);
+          } else {
+            result.complete(again.orElse(null));
+          }
+        });
   }
 
   private static Effect effect(List<Change> changes) {

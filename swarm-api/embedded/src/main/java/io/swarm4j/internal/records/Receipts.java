@@ -149,18 +149,17 @@ public final class Receipts implements Reconciler {
    * removed together, because each removal scans a whole queue.
    */
   private void forget(Map<Queue, Set<RecordId>> deleted) {
-    deleted.forEach(
-        (queue, gone) -> {
-          Deque<RecordId> ids = queues.get(queue);
-          if (ids != null) {
-            int before = ids.size();
-            ids.removeAll(gone);
-            count -= before - ids.size();
-            if (ids.isEmpty()) {
-              queues.remove(queue);
-            }
-          }
-        });
+    deleted.forEach((queue, gone) -> {
+      Deque<RecordId> ids = queues.get(queue);
+      if (ids != null) {
+        int before = ids.size();
+        ids.removeAll(gone);
+        count -= before - ids.size();
+        if (ids.isEmpty()) {
+          queues.remove(queue);
+        }
+      }
+    });
     deleted.clear();
   }
 

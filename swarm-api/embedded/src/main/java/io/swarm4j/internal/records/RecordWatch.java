@@ -56,15 +56,14 @@ final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
 
   private void resumeAfter(CompletionStage<?> barrier) {
     var unused =
-        barrier.whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                View view = records.host().known();
-                watches.callbacks().execute(() -> resume(view));
-              } else {
-                retryLater();
-              }
-            });
+        barrier.whenComplete((done, failure) -> {
+          if (failure == null) {
+            View view = records.host().known();
+            watches.callbacks().execute(() -> resume(view));
+          } else {
+            retryLater();
+          }
+        });
   }
 
   private void retryLater() {

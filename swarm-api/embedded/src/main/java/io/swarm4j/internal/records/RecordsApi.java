@@ -156,11 +156,10 @@ public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements R
   }
 
   public TransactCall putting(String name, long version, T value) {
-    return write(
-        tx -> {
-          requireVersion(name, version, tx.read(this, name));
-          tx.put(this, name, value, true);
-        });
+    return write(tx -> {
+      requireVersion(name, version, tx.read(this, name));
+      tx.put(this, name, value, true);
+    });
   }
 
   @Override

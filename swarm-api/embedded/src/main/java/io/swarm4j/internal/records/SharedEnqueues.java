@@ -46,25 +46,23 @@ public final class SharedEnqueues {
    *     the caller must enqueue it alone. It completes on the swarm's own threads
    */
   public static CompletionStage<Boolean> store(Host host, NewRequest request) {
-    return host.call(
-        context -> {
-          // A hook may take any time to answer, and the thread's earlier transactions go first.
-          if (request.hasKey()
-              || host.chain().reorders()
-              || host.commitOrder().hasLane(host.scopeId(), context.actor())
-              || !request.fitsItsJob(host.known())) {
-            return CompletableFuture.completedFuture(false);
-          }
-          return UpdateCall.send(
-              () ->
-                  join(
-                      host,
-                      new Waiter(
-                          request.size(),
-                          tx -> request.store(tx, context.actor(), true),
-                          context,
-                          new CompletableFuture<>())));
-        });
+    return host.call(context -> {
+      // A hook may take any time to answer, and the thread's earlier transactions go first.
+      if (request.hasKey()
+          || host.chain().reorders()
+          || host.commitOrder().hasLane(host.scopeId(), context.actor())
+          || !request.fitsItsJob(host.known())) {
+        return CompletableFuture.completedFuture(false);
+      }
+      return UpdateCall.send(() ->
+          join(
+              host,
+              new Waiter(
+                  request.size(),
+                  tx -> request.store(tx, context.actor(), true),
+                  context,
+                  new CompletableFuture<>())));
+    });
   }
 
   private static CompletionStage<Boolean> join(Host host, Waiter waiter) {

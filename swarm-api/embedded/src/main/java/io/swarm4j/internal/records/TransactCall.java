@@ -128,12 +128,11 @@ public final class TransactCall {
   private <T> CompletionStage<T> start(boolean ordersLaterCalls, CompletionStage<T> outcome) {
     return host.abandoning(
         host.forUsers(
-            UpdateCall.send(
-                () -> {
-                  host.watches().untilClosed(result);
-                  guarded(() -> begin(ordersLaterCalls));
-                  return outcome;
-                })),
+            UpdateCall.send(() -> {
+              host.watches().untilClosed(result);
+              guarded(() -> begin(ordersLaterCalls));
+              return outcome;
+            })),
         context::abandon);
   }
 
@@ -216,14 +215,13 @@ public final class TransactCall {
       return;
     }
     host.admit(context, tx -> tx.size() == 0 && tx.revision() - 1 == draft.snapshot().revision())
-        .whenComplete(
-            (unchanged, unavailable) -> {
-              if (unavailable != null) {
-                result.completeExceptionally(Failures.cause(unavailable));
-              } else {
-                offLoop(unchanged ? () -> fail(failure) : () -> attempt(true));
-              }
-            });
+        .whenComplete((unchanged, unavailable) -> {
+          if (unavailable != null) {
+            result.completeExceptionally(Failures.cause(unavailable));
+          } else {
+            offLoop(unchanged ? () -> fail(failure) : () -> attempt(true));
+          }
+        });
   }
 
   private void begin(boolean ordersLaterCalls) {
@@ -338,15 +336,14 @@ public final class TransactCall {
     private void send() {
       draft
           .<Outcome>submit(pins -> tx -> write(tx, pins))
-          .whenComplete(
-              (outcome, failure) -> {
-                Throwable cause = failure == null ? null : Failures.cause(failure);
-                if (PendingCommit.isTransient(cause) && isAwaited()) {
-                  host.watches().loop().schedule(PAUSE, () -> offLoop(this::send));
-                } else {
-                  end(cause == null ? outcome.revision() : 0, cause);
-                }
-              });
+          .whenComplete((outcome, failure) -> {
+            Throwable cause = failure == null ? null : Failures.cause(failure);
+            if (PendingCommit.isTransient(cause) && isAwaited()) {
+              host.watches().loop().schedule(PAUSE, () -> offLoop(this::send));
+            } else {
+              end(cause == null ? outcome.revision() : 0, cause);
+            }
+          });
     }
 
     @Override

@@ -240,11 +240,10 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
   @Override
   public int run(String job, Map<String, String> parameters) {
     Map<String, String> given = new TreeMap<>(parameters);
-    given.forEach(
-        (name, value) -> {
-          draft.content().add(name);
-          draft.content().add(value);
-        });
+    given.forEach((name, value) -> {
+      draft.content().add(name);
+      draft.content().add(value);
+    });
     String trace = host.callContext().trace(job);
     write(
         key(Premise.Type.SERVICE, job),

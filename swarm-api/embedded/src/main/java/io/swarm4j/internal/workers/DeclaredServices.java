@@ -159,19 +159,18 @@ public final class DeclaredServices implements Reconciler {
       }
     }
     Map<String, String> refused = new HashMap<>();
-    declared.forEach(
-        (name, candidates) -> {
-          try {
-            if (complete || tx.serviceNamed(name) != null) {
-              keep(tx, name, candidates);
-            }
-          } catch (SwarmException refusal) {
-            refused.put(name, String.valueOf(refusal.getMessage()));
-            if (!Objects.equals(refusal.getMessage(), refusals.get(name))) {
-              LOG.error("the declaration of worker {} is refused: {}", name, refusal.getMessage());
-            }
-          }
-        });
+    declared.forEach((name, candidates) -> {
+      try {
+        if (complete || tx.serviceNamed(name) != null) {
+          keep(tx, name, candidates);
+        }
+      } catch (SwarmException refusal) {
+        refused.put(name, String.valueOf(refusal.getMessage()));
+        if (!Objects.equals(refusal.getMessage(), refusals.get(name))) {
+          LOG.error("the declaration of worker {} is refused: {}", name, refusal.getMessage());
+        }
+      }
+    });
     refusals = refused;
     renames.check(declared);
   }
@@ -183,9 +182,8 @@ public final class DeclaredServices implements Reconciler {
   private static boolean hasDescribedManager(State state) {
     return state.nodes().stream()
         .filter(node -> node.role() == Node.NodeRole.MANAGER)
-        .anyMatch(
-            node ->
-                node.description().images() != null || node.status().state() == NodeState.READY);
+        .anyMatch(node ->
+            node.description().images() != null || node.status().state() == NodeState.READY);
   }
 
   private Map<String, Candidates> declarations(Transaction tx) {
@@ -215,9 +213,8 @@ public final class DeclaredServices implements Reconciler {
         known
             .computeIfAbsent(
                 encoded, each -> decoded.containsKey(each) ? decoded.get(each) : read(each))
-            .ifPresent(
-                each ->
-                    declared.computeIfAbsent(each.key(), name -> new Candidates()).add(each, node));
+            .ifPresent(each ->
+                declared.computeIfAbsent(each.key(), name -> new Candidates()).add(each, node));
       }
     }
     decoded = known;

@@ -25,11 +25,10 @@ final class RenameWarnings {
 
   void check(Map<String, Candidates> declared) {
     Map<Group, List<String>> groups = new LinkedHashMap<>();
-    declared.forEach(
-        (name, worker) ->
-            groups
-                .computeIfAbsent(new Group(worker.kind(), worker.nodes()), any -> new ArrayList<>())
-                .add(name));
+    declared.forEach((name, worker) ->
+        groups
+            .computeIfAbsent(new Group(worker.kind(), worker.nodes()), any -> new ArrayList<>())
+            .add(name));
     Set<Set<List<String>>> found = new HashSet<>();
     for (var one : groups.entrySet()) {
       for (var other : groups.entrySet()) {

@@ -312,10 +312,9 @@ public final class WorkerImages {
           .env(name)
           .filter(value -> !value.equals(JobVariables.ABSENT))
           .or(() -> Optional.ofNullable(defaults.get(name)))
-          .orElseThrow(
-              () ->
-                  new NotFoundException(
-                      "task " + task().name() + " has no parameter " + name + "; declare it"));
+          .orElseThrow(() ->
+              new NotFoundException(
+                  "task " + task().name() + " has no parameter " + name + "; declare it"));
     }
   }
 }

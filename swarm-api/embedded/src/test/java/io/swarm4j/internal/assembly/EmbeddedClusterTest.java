@@ -62,11 +62,10 @@ class EmbeddedClusterTest {
   void aRequestWaitsForTheNextLeader() {
     CompletableFuture<Service> made = new CompletableFuture<>();
 
-    betweenLeaders(
-        () ->
-            engine
-                .submit(tx -> tx.put(service("web")))
-                .whenComplete((stored, refused) -> made.complete(stored)));
+    betweenLeaders(() ->
+        engine
+            .submit(tx -> tx.put(service("web")))
+            .whenComplete((stored, refused) -> made.complete(stored)));
 
     assertThat(made).isCompletedWithValueMatching(web -> web != null && web.name().equals("web"));
   }

@@ -85,11 +85,10 @@ class ReceiptsTest {
   @Test
   void anIdThatIsDeletedAndUsedAgainInOneTransactionCountsAsTheNewest() {
     receipts("a", "b", "c", "d", "e");
-    write(
-        tx -> {
-          delete(tx, "a");
-          tx.put(StoredRecord.of("", Receipts.OF_REQUESTS, "a", Payload.of("other")));
-        });
+    write(tx -> {
+      delete(tx, "a");
+      tx.put(StoredRecord.of("", Receipts.OF_REQUESTS, "a", Payload.of("other")));
+    });
 
     receipts("f");
 

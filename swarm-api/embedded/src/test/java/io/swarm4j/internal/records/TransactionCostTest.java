@@ -55,12 +55,11 @@ class TransactionCostTest {
           time.settle();
         };
     commit.accept(tx -> ScopesApi.apply(tx, "acme", ScopeQuota.NONE, new ScopeId(1, 1)));
-    commit.accept(
-        tx -> {
-          for (int i = 0; i < stored; i++) {
-            transact(tx, scope, i, "filled" + i);
-          }
-        });
+    commit.accept(tx -> {
+      for (int i = 0; i < stored; i++) {
+        transact(tx, scope, i, "filled" + i);
+      }
+    });
 
     long before = THREADS.getCurrentThreadAllocatedBytes();
     for (int i = 0; i < MEASURED; i++) {

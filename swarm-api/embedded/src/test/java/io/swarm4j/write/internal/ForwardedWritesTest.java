@@ -71,11 +71,10 @@ class ForwardedWritesTest {
   private void write(Consumer<Transaction> work) {
     leader
         .control()
-        .submit(
-            tx -> {
-              work.accept(tx);
-              return true;
-            });
+        .submit(tx -> {
+          work.accept(tx);
+          return true;
+        });
     time.settle();
   }
 

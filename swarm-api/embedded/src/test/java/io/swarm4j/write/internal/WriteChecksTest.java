@@ -96,15 +96,14 @@ class WriteChecksTest {
     Write write = leader.retryOnFollower(put("order", "new"));
     leader.receive(write);
     long committed = leader.view().revision();
-    leader.write(
-        tx -> {
-          tx.delete(id("order"));
-          tx.delete(RequestReceipts.of(Scope.DEFAULT, write.number()).id());
-          RequestReceipts.advanceHorizon(tx, committed);
-          // Pushes the write out of the ids of recent requests.
-          LongStream.rangeClosed(-AppliedRequestIds.MAX_RECENT, -1)
-              .forEach(((StoreTransaction) tx)::carries);
-        });
+    leader.write(tx -> {
+      tx.delete(id("order"));
+      tx.delete(RequestReceipts.of(Scope.DEFAULT, write.number()).id());
+      RequestReceipts.advanceHorizon(tx, committed);
+      // Pushes the write out of the ids of recent requests.
+      LongStream.rangeClosed(-AppliedRequestIds.MAX_RECENT, -1)
+          .forEach(((StoreTransaction) tx)::carries);
+    });
     leader.receive(write);
     return leader.value("order") != null;
   }
@@ -120,12 +119,11 @@ class WriteChecksTest {
   private static boolean requestActsOnAnOutdatedRecord(Leader leader) {
     leader.write(put("stock", "1"));
     Write write =
-        leader.retryOnFollower(
-            tx -> {
-              if (tx.record(id("stock")) != null) {
-                put("order", "accepted").accept(tx);
-              }
-            });
+        leader.retryOnFollower(tx -> {
+          if (tx.record(id("stock")) != null) {
+            put("order", "accepted").accept(tx);
+          }
+        });
     leader.write(tx -> tx.delete(id("stock")));
     leader.receive(write);
     return leader.value("order") != null;
@@ -144,11 +142,10 @@ class WriteChecksTest {
     Write write =
         leader.retryOnFollower(
             tx -> ServiceWrites.update(tx, tx.serviceNamed("web"), web.withImage("web:2")));
-    leader.write(
-        tx ->
-            tx.put(
-                tx.serviceNamed("migrate")
-                    .withJob(new JobStatus(1, tx.now(), 1, null, List.of(), List.of()))));
+    leader.write(tx ->
+        tx.put(
+            tx.serviceNamed("migrate")
+                .withJob(new JobStatus(1, tx.now(), 1, null, List.of(), List.of()))));
     leader.receive(write);
     Hold hold = leader.view().serviceNamed("web").hold();
     return hold != null && hold.firstRuns().get("migrate") == 1;
@@ -157,12 +154,11 @@ class WriteChecksTest {
   private static boolean transactionActsOnAnOutdatedService(Leader leader) {
     Premise absent = new Premise.Key(Premise.Type.SERVICE, "", "", "web").asIn(leader.view());
     Write plain =
-        leader.retryOnFollower(
-            tx -> {
-              if (tx.serviceNamed("web") == null) {
-                put("order", "web is absent").accept(tx);
-              }
-            });
+        leader.retryOnFollower(tx -> {
+          if (tx.serviceNamed("web") == null) {
+            put("order", "web is absent").accept(tx);
+          }
+        });
     leader.write(leader.create(ServiceSpec.of("web", "idle")));
     leader.receive(
         new Write(
@@ -247,11 +243,10 @@ class WriteChecksTest {
     }
 
     void write(Consumer<Transaction> work) {
-      run(
-          tx -> {
-            work.accept(tx);
-            return true;
-          });
+      run(tx -> {
+        work.accept(tx);
+        return true;
+      });
     }
 
     /**

@@ -168,14 +168,13 @@ final class ChannelSink implements Sink {
   public void whenReady(Runnable action) {
     channel
         .eventLoop()
-        .execute(
-            () -> {
-              if (ended || !behind) {
-                action.run();
-              } else {
-                whenReady.add(action);
-              }
-            });
+        .execute(() -> {
+          if (ended || !behind) {
+            action.run();
+          } else {
+            whenReady.add(action);
+          }
+        });
   }
 
   @Override
@@ -203,16 +202,15 @@ final class ChannelSink implements Sink {
   public void end() {
     channel
         .eventLoop()
-        .execute(
-            () -> {
-              if (!ended) {
-                closed();
-                ending = true;
-                if (queue.isEmpty()) {
-                  finish();
-                }
-              }
-            });
+        .execute(() -> {
+          if (!ended) {
+            closed();
+            ending = true;
+            if (queue.isEmpty()) {
+              finish();
+            }
+          }
+        });
   }
 
   @Override
@@ -238,14 +236,13 @@ final class ChannelSink implements Sink {
   public void whenEnded(Runnable action) {
     channel
         .eventLoop()
-        .execute(
-            () -> {
-              if (ended) {
-                action.run();
-              } else {
-                whenEnded.add(action);
-              }
-            });
+        .execute(() -> {
+          if (ended) {
+            action.run();
+          } else {
+            whenEnded.add(action);
+          }
+        });
   }
 
   /**

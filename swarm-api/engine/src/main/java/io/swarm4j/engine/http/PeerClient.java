@@ -257,11 +257,10 @@ public final class PeerClient implements AutoCloseable {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-      sink.whenEnded(
-          () -> {
-            done.complete(null); // Ends the forwarding, because the client has disconnected.
-            context.close();
-          });
+      sink.whenEnded(() -> {
+        done.complete(null); // Ends the forwarding, because the client has disconnected.
+        context.close();
+      });
     }
 
     @Override

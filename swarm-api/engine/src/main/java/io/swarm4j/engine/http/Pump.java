@@ -62,14 +62,13 @@ final class Pump extends ChannelInboundHandlerAdapter {
     Channel to = target;
     if (to != null && !inputEnded) {
       to.writeAndFlush(Unpooled.EMPTY_BUFFER)
-          .addListener(
-              done -> {
-                if (done.isSuccess()) {
-                  context.channel().read();
-                } else {
-                  context.close();
-                }
-              });
+          .addListener(done -> {
+            if (done.isSuccess()) {
+              context.channel().read();
+            } else {
+              context.close();
+            }
+          });
     }
   }
 

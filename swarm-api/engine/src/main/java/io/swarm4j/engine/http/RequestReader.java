@@ -269,9 +269,8 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
       writer.write(error(400, "malformed request path or query: " + malformed.getMessage()));
       return;
     }
-    stage.whenComplete(
-        (response, failure) ->
-            writer.write(failure == null ? response : error(500, failure.toString())));
+    stage.whenComplete((response, failure) ->
+        writer.write(failure == null ? response : error(500, failure.toString())));
   }
 
   private Request request(HttpRequest request, byte[] bytes) {

@@ -43,19 +43,18 @@ final class ResponseWriter {
   void write(Response response) {
     context
         .executor()
-        .execute(
-            () -> {
-              if (gone) {
-                return;
-              }
-              if (response instanceof Response.Whole whole) {
-                writeWhole(whole);
-              } else if (response instanceof Response.Streamed streamed) {
-                writeStreamed(streamed);
-              } else if (response instanceof Response.TakenOver takenOver) {
-                takeOver(takenOver);
-              }
-            });
+        .execute(() -> {
+          if (gone) {
+            return;
+          }
+          if (response instanceof Response.Whole whole) {
+            writeWhole(whole);
+          } else if (response instanceof Response.Streamed streamed) {
+            writeStreamed(streamed);
+          } else if (response instanceof Response.TakenOver takenOver) {
+            takeOver(takenOver);
+          }
+        });
   }
 
   private void writeWhole(Response.Whole whole) {
@@ -73,14 +72,13 @@ final class ResponseWriter {
     HttpUtil.setKeepAlive(response, keep);
     context
         .writeAndFlush(response)
-        .addListener(
-            done -> {
-              if (keep && done.isSuccess()) {
-                next.run();
-              } else {
-                context.close();
-              }
-            });
+        .addListener(done -> {
+          if (keep && done.isSuccess()) {
+            next.run();
+          } else {
+            context.close();
+          }
+        });
   }
 
   private void writeStreamed(Response.Streamed streamed) {

@@ -110,9 +110,8 @@ final class DockerErrorMessages {
   /** Returns whether the only fault is that the swarm already has an ingress network. */
   static boolean isSecondIngress(InvalidSpecException invalid) {
     return invalid.faults().stream()
-        .allMatch(
-            fault ->
-                fault.code() == Fault.Code.IN_USE && fault.path().equals("NetworkSpec.ingress"));
+        .allMatch(fault ->
+            fault.code() == Fault.Code.IN_USE && fault.path().equals("NetworkSpec.ingress"));
   }
 
   private static boolean isConstraint(Fault fault) {

@@ -176,11 +176,10 @@ public final class Endpoint implements AutoCloseable {
     if (plain.segments().equals(List.of("_ping"))) {
       return access
           .newest()
-          .thenCompose(
-              newest -> {
-                checkSupportedVersion(version, newest);
-                return routes.answer(plain, version, granted, caller);
-              });
+          .thenCompose(newest -> {
+            checkSupportedVersion(version, newest);
+            return routes.answer(plain, version, granted, caller);
+          });
     }
     checkSupportedVersion(version, ApiVersion.NEWEST);
     return routes.answer(plain, version, granted, caller);

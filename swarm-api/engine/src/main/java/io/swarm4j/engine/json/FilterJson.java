@@ -40,12 +40,11 @@ public final class FilterJson {
       if (given.isObject()) {
         given
             .properties()
-            .forEach(
-                value -> {
-                  if (value.getValue().asBoolean(false)) {
-                    values.add(value.getKey());
-                  }
-                });
+            .forEach(value -> {
+              if (value.getValue().asBoolean(false)) {
+                values.add(value.getKey());
+              }
+            });
       } else if (given.isArray()) {
         given.forEach(value -> values.add(value.asText("")));
       } else {

@@ -30,10 +30,9 @@ public final class NodeJson {
   private static <E extends Enum<E>> E named(Fields fields, String name, Class<E> type) {
     String text = fields.text(name, "");
     return Constants.find(type, text)
-        .orElseThrow(
-            () ->
-                new MalformedRequestException(
-                    List.of(new Fault(Fault.Code.MISSING, name, text, Constants.texts(type)))));
+        .orElseThrow(() ->
+            new MalformedRequestException(
+                List.of(new Fault(Fault.Code.MISSING, name, text, Constants.texts(type)))));
   }
 
   public static ObjectNode write(Node node, Cluster cluster) {

@@ -34,13 +34,12 @@ record TaskAttachment(@Nullable Network network, List<Subnet> addresses) {
           .add(attachment.address());
     }
     List<TaskAttachment> places = new ArrayList<>();
-    byNetwork.forEach(
-        (id, addresses) -> {
-          Network network = state.network(id);
-          places.add(
-              new TaskAttachment(
-                  network, addresses.stream().map(each -> withPrefix(each, network)).toList()));
-        });
+    byNetwork.forEach((id, addresses) -> {
+      Network network = state.network(id);
+      places.add(
+          new TaskAttachment(
+              network, addresses.stream().map(each -> withPrefix(each, network)).toList()));
+    });
     return places;
   }
 

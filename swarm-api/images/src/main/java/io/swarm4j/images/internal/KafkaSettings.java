@@ -93,12 +93,11 @@ final class KafkaSettings {
   }
 
   private static void addVariables(Properties settings, Map<String, String> env) {
-    env.forEach(
-        (name, value) -> {
-          if (name.startsWith(PREFIX) && !SCRIPT_VARIABLES.contains(name)) {
-            settings.put(key(name), value);
-          }
-        });
+    env.forEach((name, value) -> {
+      if (name.startsWith(PREFIX) && !SCRIPT_VARIABLES.contains(name)) {
+        settings.put(key(name), value);
+      }
+    });
     if (settings.isEmpty()) {
       settings.putAll(SINGLE_NODE);
     }
@@ -170,16 +169,15 @@ final class KafkaSettings {
     Map<String, Integer> listeners = listeners(settings, LISTENERS);
     Matcher advertised = LISTENER.matcher(settings.getProperty(ADVERTISED, ""));
     String replaced =
-        advertised.replaceAll(
-            found -> {
-              Matcher pair = Pattern.compile("\\b" + found.group(3) + "=(\\d+)").matcher(moved);
-              Integer listener = listeners.get(found.group(1));
-              if (listener == null || !found.group(2).matches(MACHINE) || !pair.find()) {
-                return "$0";
-              }
-              listenerByFree.put(Integer.parseInt(pair.group(1)), listener);
-              return "$1://$2:" + pair.group(1);
-            });
+        advertised.replaceAll(found -> {
+          Matcher pair = Pattern.compile("\\b" + found.group(3) + "=(\\d+)").matcher(moved);
+          Integer listener = listeners.get(found.group(1));
+          if (listener == null || !found.group(2).matches(MACHINE) || !pair.find()) {
+            return "$0";
+          }
+          listenerByFree.put(Integer.parseInt(pair.group(1)), listener);
+          return "$1://$2:" + pair.group(1);
+        });
     if (!listenerByFree.isEmpty()) {
       settings.put(ADVERTISED, replaced);
     }

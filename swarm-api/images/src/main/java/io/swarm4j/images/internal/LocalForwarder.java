@@ -38,21 +38,20 @@ final class LocalForwarder {
   private static void accept(AsynchronousServerSocketChannel server, InetSocketAddress listener) {
     server.accept(
         null,
-        then(
-            client -> {
-              accept(server, listener);
-              AsynchronousSocketChannel broker = AsynchronousSocketChannel.open();
-              broker.connect(
-                  listener,
-                  null,
-                  then(
-                      connected -> {
-                        copy(client, broker, ByteBuffer.allocate(1 << 16));
-                        copy(broker, client, ByteBuffer.allocate(1 << 16));
-                      },
-                      client,
-                      broker));
-            }));
+        then(client -> {
+          accept(server, listener);
+          AsynchronousSocketChannel broker = AsynchronousSocketChannel.open();
+          broker.connect(
+              listener,
+              null,
+              then(
+                  connected -> {
+                    copy(client, broker, ByteBuffer.allocate(1 << 16));
+                    copy(broker, client, ByteBuffer.allocate(1 << 16));
+                  },
+                  client,
+                  broker));
+        }));
   }
 
   private static void copy(

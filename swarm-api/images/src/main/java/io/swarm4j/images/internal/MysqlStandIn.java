@@ -46,20 +46,15 @@ public final class MysqlStandIn implements StandIn {
         (repository.equals("mysql")
                 ? Stream.of("mysqld", "mariadbd")
                 : Stream.of("mariadbd", "mysqld"))
-            .flatMap(
-                name ->
-                    finder
-                        .find(name, List.of())
-                        .or(() -> finder.find(name, SYSTEM_FOLDERS))
-                        .stream())
+            .flatMap(name ->
+                finder.find(name, List.of()).or(() -> finder.find(name, SYSTEM_FOLDERS)).stream())
             .findFirst()
             .map(Installation::real)
-            .orElseThrow(
-                () ->
-                    new UnavailableException(
-                        "neither MySQL nor MariaDB is installed: run `apt install mariadb-server` or"
-                            + " `brew install mariadb`, or put the folder of mysqld or mariadbd on"
-                            + " the PATH"));
+            .orElseThrow(() ->
+                new UnavailableException(
+                    "neither MySQL nor MariaDB is installed: run `apt install mariadb-server` or"
+                        + " `brew install mariadb`, or put the folder of mysqld or mariadbd on"
+                        + " the PATH"));
     boolean maria = binary.endsWith("mariadbd");
     // Appends "." to the folder, so that the installed client is called as /usr/bin/./mysql. This
     // image defines its own command /usr/bin/mysql, which would run instead if the plain path were
@@ -91,13 +86,12 @@ public final class MysqlStandIn implements StandIn {
         image.withCommand(
             "/usr/local/bin/healthcheck.sh", Installation.script("mysql-health.sh", admin, ""));
     return serving(image, server, PORT)
-        .withAdaptation(
-            (program, env) ->
-                Installation.ignoring(
-                    serving(program, server, Installation.port(env, "MYSQL_TCP_PORT", PORT)),
-                    product,
-                    env,
-                    IGNORED));
+        .withAdaptation((program, env) ->
+            Installation.ignoring(
+                serving(program, server, Installation.port(env, "MYSQL_TCP_PORT", PORT)),
+                product,
+                env,
+                IGNORED));
   }
 
   private static Program serving(Program image, Program server, int port) {

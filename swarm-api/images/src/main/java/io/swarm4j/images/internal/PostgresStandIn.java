@@ -67,11 +67,10 @@ public final class PostgresStandIn implements StandIn {
     Path postgres =
         find(tag, finder)
             .map(Installation::real)
-            .orElseThrow(
-                () ->
-                    new UnavailableException(
-                        "PostgreSQL is not installed: run `apt install postgresql` or `brew install"
-                            + " postgresql`, or put the folder of its program postgres on the PATH"));
+            .orElseThrow(() ->
+                new UnavailableException(
+                    "PostgreSQL is not installed: run `apt install postgresql` or `brew install"
+                        + " postgresql`, or put the folder of its program postgres on the PATH"));
     String sentence = StandIn.announce("PostgreSQL", StandIn.versionOf(postgres), "postgres", tag);
     Program server =
         Installation.script("postgres.sh", postgres, sentence)
@@ -92,13 +91,12 @@ public final class PostgresStandIn implements StandIn {
       }
     }
     return serving(image, server, PORT)
-        .withAdaptation(
-            (program, env) ->
-                Installation.ignoring(
-                    serving(program, server, Installation.port(env, "PGPORT", PORT)),
-                    "PostgreSQL",
-                    env,
-                    "POSTGRESQL_.*"));
+        .withAdaptation((program, env) ->
+            Installation.ignoring(
+                serving(program, server, Installation.port(env, "PGPORT", PORT)),
+                "PostgreSQL",
+                env,
+                "POSTGRESQL_.*"));
   }
 
   private static Program serving(Program image, Program server, int port) {

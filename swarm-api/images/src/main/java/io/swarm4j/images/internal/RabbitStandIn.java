@@ -53,11 +53,10 @@ public final class RabbitStandIn implements StandIn {
         finder
             .find("rabbitmq-server", FOLDERS)
             .map(Installation::real)
-            .orElseThrow(
-                () ->
-                    new UnavailableException(
-                        "RabbitMQ is not installed: run `apt install rabbitmq-server` or `brew"
-                            + " install rabbitmq`, or put the folder of rabbitmq-server on the PATH"));
+            .orElseThrow(() ->
+                new UnavailableException(
+                    "RabbitMQ is not installed: run `apt install rabbitmq-server` or `brew"
+                        + " install rabbitmq`, or put the folder of rabbitmq-server on the PATH"));
     // Reads the RabbitMQ version from the installation path if possible, as packages include it
     // there. Asking rabbitmqctl would start an Erlang VM.
     Matcher inPath = VERSION.matcher(binary.toString());
@@ -77,15 +76,13 @@ public final class RabbitStandIn implements StandIn {
               tool, Installation.script("rabbitmq.sh", binary.resolveSibling(tool), ""));
     }
     return serving(image, server, PORT)
-        .withAdaptation(
-            (program, env) ->
-                Installation.ignoring(
-                    withFreePorts(
-                        serving(
-                            program, server, Installation.port(env, "RABBITMQ_NODE_PORT", PORT))),
-                    "RabbitMQ",
-                    env,
-                    IGNORED));
+        .withAdaptation((program, env) ->
+            Installation.ignoring(
+                withFreePorts(
+                    serving(program, server, Installation.port(env, "RABBITMQ_NODE_PORT", PORT))),
+                "RabbitMQ",
+                env,
+                IGNORED));
   }
 
   private static Program serving(Program image, Program server, int port) {

@@ -123,16 +123,15 @@ class InstalledServersTest {
   void anInitScriptWithAnErrorIsNamedWithThatError() throws IOException {
     write("1.sql", "CREATE TABEL goods ();");
 
-    assertThatThrownBy(
-            () ->
-                up(
-                    """
-                    services:
-                      db:
-                        image: postgres
-                        environment: {POSTGRES_PASSWORD: example}
-                        volumes: [./1.sql:/docker-entrypoint-initdb.d/schema.sql]
-                    """))
+    assertThatThrownBy(() ->
+            up(
+                """
+                services:
+                  db:
+                    image: postgres
+                    environment: {POSTGRES_PASSWORD: example}
+                    volumes: [./1.sql:/docker-entrypoint-initdb.d/schema.sql]
+                """))
         .hasMessageContainingAll("syntax error", "has failed: correct it");
   }
 

@@ -241,12 +241,11 @@ class ManagerHealth {
    */
   CompletionStage<Void> track(CompletionStage<Void> read) {
     pendingReads.incrementAndGet();
-    return read.whenComplete(
-        (done, failure) -> {
-          readFailed = failure != null;
-          readAnswered = failure == null;
-          pendingReads.decrementAndGet();
-        });
+    return read.whenComplete((done, failure) -> {
+      readFailed = failure != null;
+      readAnswered = failure == null;
+      pendingReads.decrementAndGet();
+    });
   }
 
   String id() {

@@ -554,16 +554,14 @@ public final class ManagerPart implements AutoCloseable {
   private CompletionStage<Void> barrier() {
     return health
         .track(group.barrier())
-        .thenCompose(
-            read -> {
-              NodeId leading = group.leader();
-              boolean other = leading != null && !leading.equals(self);
-              return other || manager.isLeading()
-                  ? CompletableFuture.completedFuture(null)
-                  : CompletableFuture.failedFuture(
-                      new UnavailableException(
-                          "this manager is still replaying its log; try again"));
-            });
+        .thenCompose(read -> {
+          NodeId leading = group.leader();
+          boolean other = leading != null && !leading.equals(self);
+          return other || manager.isLeading()
+              ? CompletableFuture.completedFuture(null)
+              : CompletableFuture.failedFuture(
+                  new UnavailableException("this manager is still replaying its log; try again"));
+        });
   }
 
   /** Returns the node API address of the leader, or null if it is unknown. */
@@ -707,12 +705,11 @@ public final class ManagerPart implements AutoCloseable {
   public CompletionStage<Void> rotateKeys() {
     return group
         .rotateKeys()
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.warn("the data key was not rotated: {}", failure.getMessage());
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            LOG.warn("the data key was not rotated: {}", failure.getMessage());
+          }
+        });
   }
 
   private void committed(Commit commit) {

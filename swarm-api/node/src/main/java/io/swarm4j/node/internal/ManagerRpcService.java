@@ -131,13 +131,12 @@ public record ManagerRpcService(
     HostPort.parse(request.raft());
     return requireOnly(caller, request)
         .thenCompose(only -> manager.control().submit(tx -> requireManager(tx, caller)))
-        .thenCompose(
-            node -> {
-              learned.accept(caller, request.raft());
-              // Replaces an address that the caller has suggested before it moved again.
-              group.suggest(caller, HostPort.parse(request.raft()));
-              return group.add(caller);
-            })
+        .thenCompose(node -> {
+          learned.accept(caller, request.raft());
+          // Replaces an address that the caller has suggested before it moved again.
+          group.suggest(caller, HostPort.parse(request.raft()));
+          return group.add(caller);
+        })
         .thenCompose(added -> manager.control().submit(tx -> recordAddresses(tx, caller, request)))
         .whenComplete((done, failure) -> removeIfDemoted(caller, failure));
   }
@@ -173,12 +172,11 @@ public record ManagerRpcService(
     // both addresses. If it is another process, the call is rejected as a duplicate.
     return peers
         .hasLeft(caller, known.address(), request)
-        .thenAccept(
-            left -> {
-              if (!left) {
-                throw refused(request, new DuplicateNodeException(caller));
-              }
-            });
+        .thenAccept(left -> {
+          if (!left) {
+            throw refused(request, new DuplicateNodeException(caller));
+          }
+        });
   }
 
   private static RuntimeException refused(ManageRequest request, DuplicateNodeException why) {
@@ -232,11 +230,8 @@ public record ManagerRpcService(
         caller.role() == NodeRole.MANAGER
             ? group.remove(caller.node())
             : CompletableFuture.completedFuture(null);
-    return out.thenCompose(
-        gone ->
-            manager
-                .control()
-                .submit(tx -> new Done(Departures.markDown(tx, caller.node(), request))));
+    return out.thenCompose(gone ->
+        manager.control().submit(tx -> new Done(Departures.markDown(tx, caller.node(), request))));
   }
 
   @Override
@@ -275,11 +270,10 @@ public record ManagerRpcService(
     NodeId caller = AuthInterceptor.CALLER.get().node();
     return manager
         .control()
-        .submit(
-            tx -> {
-              write.accept(tx, caller);
-              return new Done(tx.revision());
-            });
+        .submit(tx -> {
+          write.accept(tx, caller);
+          return new Done(tx.revision());
+        });
   }
 
   @Override

@@ -163,14 +163,13 @@ final class ManagerSupervisor {
    */
   private void followOnceCaughtUp(ManagerPart part) {
     part.caughtUp()
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                loops.roles().execute(() -> follow(part));
-              } else if (manager() == part) {
-                loops.roles().schedule(ANNOUNCE_RETRY, () -> followOnceCaughtUp(part));
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            loops.roles().execute(() -> follow(part));
+          } else if (manager() == part) {
+            loops.roles().schedule(ANNOUNCE_RETRY, () -> followOnceCaughtUp(part));
+          }
+        });
   }
 
   private synchronized void follow(ManagerPart part) {
@@ -246,24 +245,22 @@ final class ManagerSupervisor {
       return;
     }
     announce(part, ANNOUNCE_LIMIT)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null || manager() != part) {
-                return;
-              }
-              if (Failures.cause(failure) instanceof DuplicateNodeException duplicate) {
-                LOG.error("this node stops acting as a manager: {}", duplicate.getMessage());
-                loops
-                    .roles()
-                    .execute(
-                        () -> changeRole(Operation.DEMOTE, () -> manager() == part, this::stop));
-              } else {
-                LOG.warn(
-                    "this manager has not joined the group of managers yet, and will retry: {}",
-                    Failures.cause(failure).getMessage());
-                loops.agent().schedule(ANNOUNCE_RETRY, () -> announceUntilAccepted(part));
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure == null || manager() != part) {
+            return;
+          }
+          if (Failures.cause(failure) instanceof DuplicateNodeException duplicate) {
+            LOG.error("this node stops acting as a manager: {}", duplicate.getMessage());
+            loops
+                .roles()
+                .execute(() -> changeRole(Operation.DEMOTE, () -> manager() == part, this::stop));
+          } else {
+            LOG.warn(
+                "this manager has not joined the group of managers yet, and will retry: {}",
+                Failures.cause(failure).getMessage());
+            loops.agent().schedule(ANNOUNCE_RETRY, () -> announceUntilAccepted(part));
+          }
+        });
   }
 
   /** Starts a manager in the given Raft group, if the node's certificate is that of a manager. */

@@ -980,14 +980,13 @@ public final class MemberNode implements AutoCloseable {
     }
     calls
         .call(NodeProtocol.DRAIN, new DrainRequest(false), ManagerSupervisor.ANNOUNCE_LIMIT)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                directory.saveDrained(false);
-              } else {
-                agentLoop.schedule(ManagerSupervisor.ANNOUNCE_RETRY, this::endDrain);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            directory.saveDrained(false);
+          } else {
+            agentLoop.schedule(ManagerSupervisor.ANNOUNCE_RETRY, this::endDrain);
+          }
+        });
   }
 
   /** Notifies the leader that this node is leaving the swarm permanently. */

@@ -96,11 +96,10 @@ public final class MemberTroubles {
     View view = part.view();
     return part.managerNodes().stream()
         .flatMap(each -> Stream.ofNullable(view.node(each.id())))
-        .filter(
-            peer ->
-                !peer.id().equals(part.id())
-                    && peer.status().state() == Node.NodeState.READY
-                    && BrokenNotice.isIn(peer.description()))
+        .filter(peer ->
+            !peer.id().equals(part.id())
+                && peer.status().state() == Node.NodeState.READY
+                && BrokenNotice.isIn(peer.description()))
         .map(peer -> "node " + peer.hostname() + " reports that " + peer.description().trouble())
         .toList();
   }
@@ -189,11 +188,10 @@ public final class MemberTroubles {
     return vitalLoops
         .loss()
         .or(() -> part == null ? Optional.empty() : part.group().loops().loss())
-        .flatMap(
-            loss ->
-                Trouble.ofShortage(
-                    loss.error(),
-                    "an OutOfMemoryError has interrupted the work of the thread " + loss.loop()));
+        .flatMap(loss ->
+            Trouble.ofShortage(
+                loss.error(),
+                "an OutOfMemoryError has interrupted the work of the thread " + loss.loop()));
   }
 
   /** Adds the notice of a broken manager to the node's description, if its manager is broken. */
@@ -221,15 +219,13 @@ public final class MemberTroubles {
     boolean current = part.hasKnownLeader() && logTrouble(part).isEmpty();
     Eligibility eligibility = part.eligibility();
     return part.view().nodes().stream()
-        .filter(
-            other ->
-                !other.id().equals(part.id())
-                    && other.spec().availability() == Node.Availability.ACTIVE)
+        .filter(other ->
+            !other.id().equals(part.id())
+                && other.spec().availability() == Node.Availability.ACTIVE)
         .filter(
             other -> !current || (other.isSchedulable() && !BrokenNotice.isIn(other.description())))
-        .anyMatch(
-            other ->
-                WorkerDeclarations.of(other, worker) != null && eligibility.allows(worker, other));
+        .anyMatch(other ->
+            WorkerDeclarations.of(other, worker) != null && eligibility.allows(worker, other));
   }
 
   /** Returns advice for a manager that has moved since a leader last recorded its address. */
@@ -239,13 +235,12 @@ public final class MemberTroubles {
         .map(Node::manager)
         .map(Node.ManagerStatus::address)
         .filter(known -> !known.isEmpty() && !known.equals(now) && !part.isOnlyManager())
-        .map(
-            known ->
-                "the address of this manager has changed from "
-                    + known
-                    + " to "
-                    + now
-                    + "; if all managers have new addresses, give the other nodes this address in their"
-                    + " setting 'join', and restart them with 'swarm4j restart --force'");
+        .map(known ->
+            "the address of this manager has changed from "
+                + known
+                + " to "
+                + now
+                + "; if all managers have new addresses, give the other nodes this address in their"
+                + " setting 'join', and restart them with 'swarm4j restart --force'");
   }
 }

@@ -56,11 +56,10 @@ final class NodeCopies {
     if (!refusals.isEmpty()) {
       MonotonicTime now = MonotonicTime.now(clock);
       refusals.remove(new Applicant(node, incarnation));
-      refusals.replaceAll(
-          (process, refusal) ->
-              process.node().equals(node) && refusal.first().plus(IN_FLIGHT).isBefore(now)
-                  ? new Refusal(refusal.address(), refusal.first(), refusal.latest(), true)
-                  : refusal);
+      refusals.replaceAll((process, refusal) ->
+          process.node().equals(node) && refusal.first().plus(IN_FLIGHT).isBefore(now)
+              ? new Refusal(refusal.address(), refusal.first(), refusal.latest(), true)
+              : refusal);
     }
   }
 
@@ -76,15 +75,14 @@ final class NodeCopies {
         .removeIf(refusal -> refusal.latest().plus(MEMORY).isBefore(MonotonicTime.now(clock)));
     return refusals.entrySet().stream()
         .filter(each -> each.getValue().isCopy())
-        .map(
-            each -> {
-              Node node = view.node(each.getKey().node());
-              return "a copy of node "
-                  + (node == null ? each.getKey().node() : node.hostname())
-                  + " at "
-                  + each.getValue().address()
-                  + " keeps trying to connect; stop the copy, move its data directory aside, and let it join as a new node";
-            })
+        .map(each -> {
+          Node node = view.node(each.getKey().node());
+          return "a copy of node "
+              + (node == null ? each.getKey().node() : node.hostname())
+              + " at "
+              + each.getValue().address()
+              + " keeps trying to connect; stop the copy, move its data directory aside, and let it join as a new node";
+        })
         .distinct()
         .sorted()
         .toList();

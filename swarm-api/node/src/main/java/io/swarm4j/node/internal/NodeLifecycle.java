@@ -283,11 +283,10 @@ public final class NodeLifecycle<M> {
   /** Returns a stage that completes when the operation has begun, or fails if it is rejected. */
   CompletionStage<Transition> begin(Operation operation) {
     Request request = new Request(operation);
-    loop.execute(
-        () -> {
-          waiting.add(request);
-          proceed();
-        });
+    loop.execute(() -> {
+      waiting.add(request);
+      proceed();
+    });
     return orOnceClosed(
         request.granted, late -> late.completeExceptionally(operation.errorIn(lastState)));
   }
@@ -295,12 +294,11 @@ public final class NodeLifecycle<M> {
   /** Begins the operation if the current state allows it, and otherwise yields an empty result. */
   CompletionStage<Optional<Transition>> tryBegin(Operation operation) {
     CompletableFuture<Optional<Transition>> granted = new CompletableFuture<>();
-    loop.execute(
-        () ->
-            granted.complete(
-                running == null && operation.origins().contains(status.state())
-                    ? Optional.of(start(operation))
-                    : Optional.empty()));
+    loop.execute(() ->
+        granted.complete(
+            running == null && operation.origins().contains(status.state())
+                ? Optional.of(start(operation))
+                : Optional.empty()));
     return orOnceClosed(granted, late -> late.complete(Optional.empty()));
   }
 
@@ -310,21 +308,20 @@ public final class NodeLifecycle<M> {
    */
   CompletionStage<Optional<Transition>> beginClose() {
     CompletableFuture<Optional<Transition>> granted = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          if (status.state().isClosingOrClosed()) {
-            return;
-          }
-          M member = status.member();
-          status = new Status<>(State.CLOSING, null);
-          if (running == null) {
-            granted.complete(Optional.of(new Transition(member)));
-          } else {
-            closer = granted;
-            running.cancel();
-          }
-          proceed();
-        });
+    loop.execute(() -> {
+      if (status.state().isClosingOrClosed()) {
+        return;
+      }
+      M member = status.member();
+      status = new Status<>(State.CLOSING, null);
+      if (running == null) {
+        granted.complete(Optional.of(new Transition(member)));
+      } else {
+        closer = granted;
+        running.cancel();
+      }
+      proceed();
+    });
     return orOnceClosed(granted, late -> late.complete(Optional.empty()));
   }
 
@@ -335,13 +332,12 @@ public final class NodeLifecycle<M> {
   private <T> CompletionStage<T> orOnceClosed(
       CompletableFuture<T> request, Consumer<CompletableFuture<T>> answer) {
     return CompletableFuture.anyOf(request, closed)
-        .thenCompose(
-            first -> {
-              if (!request.isDone()) {
-                answer.accept(request);
-              }
-              return request;
-            });
+        .thenCompose(first -> {
+          if (!request.isDone()) {
+            answer.accept(request);
+          }
+          return request;
+        });
   }
 
   /** Begins the next waiting operation that the state allows, and rejects the ones before it. */
@@ -426,13 +422,12 @@ public final class NodeLifecycle<M> {
         Closeables.quietly(resource);
         return;
       }
-      loop.execute(
-          () -> {
-            cancellation = resource;
-            if (status.state().isClosingOrClosed()) {
-              cancel();
-            }
-          });
+      loop.execute(() -> {
+        cancellation = resource;
+        if (status.state().isClosingOrClosed()) {
+          cancel();
+        }
+      });
     }
 
     private void cancel() {

@@ -84,9 +84,8 @@ final class OwnTasks implements AgentListener, AutoCloseable {
 
   void moveTo(String address) {
     NodeStatus now = self.status();
-    change(
-        known ->
-            known.withStatus(new NodeStatus(now.state(), now.message(), address, now.since())));
+    change(known ->
+        known.withStatus(new NodeStatus(now.state(), now.message(), address, now.since())));
   }
 
   FollowedState state() {

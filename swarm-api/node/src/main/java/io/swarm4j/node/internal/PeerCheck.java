@@ -54,15 +54,14 @@ record PeerCheck(NodeId self, Supplier<View> states, Time time) {
       }
     }
     return CompletableFuture.allOf(tries.toArray(CompletableFuture[]::new))
-        .thenApply(
-            done -> {
-              List<Difference> found =
-                  tries.stream().map(CompletableFuture::join).filter(Objects::nonNull).toList();
-              long revision = view.revision();
-              return found.isEmpty()
-                  ? List.of()
-                  : List.of(new Diagnosis(own.hostname(), revision, revision, found, ""));
-            });
+        .thenApply(done -> {
+          List<Difference> found =
+              tries.stream().map(CompletableFuture::join).filter(Objects::nonNull).toList();
+          long revision = view.revision();
+          return found.isEmpty()
+              ? List.of()
+              : List.of(new Diagnosis(own.hostname(), revision, revision, found, ""));
+        });
   }
 
   private static @Nullable Difference connect(String node, String address) {

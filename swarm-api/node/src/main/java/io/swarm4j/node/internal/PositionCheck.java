@@ -91,11 +91,10 @@ final class PositionCheck {
     HostPort address = HostPort.parse(status(peer).address());
     return client
         .call(peer.id(), address, NodeProtocol.POSITION, own, StateComparison.TIMEOUT)
-        .thenApply(
-            theirs -> {
-              progress.exchange(theirs);
-              return theirs.isBehind(own);
-            });
+        .thenApply(theirs -> {
+          progress.exchange(theirs);
+          return theirs.isBehind(own);
+        });
   }
 
   /** Compares the positions now. The stage never fails. */
@@ -107,15 +106,14 @@ final class PositionCheck {
             .map(peer -> diagnose(peer, found, notices).toCompletableFuture())
             .toArray(CompletableFuture[]::new);
     return CompletableFuture.allOf(exchanges)
-        .handle(
-            (all, incomplete) -> {
-              if (progress().isBehind()) {
-                found.add(behind(name));
-              }
-              long revision = part.view().revision();
-              return new Diagnosis(
-                  name, revision, revision, List.copyOf(found), "", List.copyOf(notices));
-            });
+        .handle((all, incomplete) -> {
+          if (progress().isBehind()) {
+            found.add(behind(name));
+          }
+          long revision = part.view().revision();
+          return new Diagnosis(
+              name, revision, revision, List.copyOf(found), "", List.copyOf(notices));
+        });
   }
 
   private CompletionStage<Boolean> diagnose(
@@ -125,21 +123,20 @@ final class PositionCheck {
             ? exchange(peer)
             : CompletableFuture.failedFuture(
                 new UnavailableException("the manager is unreachable"));
-    return behind.whenComplete(
-        (isBehind, failure) -> {
-          if (failure != null) {
-            notices.add(
-                new Notice(
-                    Notice.Kind.STATE_NOT_COMPARED,
-                    "state of manager " + name,
-                    "not compared with manager "
-                        + peer.hostname()
-                        + ", which does not answer or is older than version 0.11.0",
-                    "run the doctor again when that manager is reachable and upgraded"));
-          } else if (isBehind) {
-            found.add(behind(peer.hostname()));
-          }
-        });
+    return behind.whenComplete((isBehind, failure) -> {
+      if (failure != null) {
+        notices.add(
+            new Notice(
+                Notice.Kind.STATE_NOT_COMPARED,
+                "state of manager " + name,
+                "not compared with manager "
+                    + peer.hostname()
+                    + ", which does not answer or is older than version 0.11.0",
+                "run the doctor again when that manager is reachable and upgraded"));
+      } else if (isBehind) {
+        found.add(behind(peer.hostname()));
+      }
+    });
   }
 
   private static Difference behind(String manager) {

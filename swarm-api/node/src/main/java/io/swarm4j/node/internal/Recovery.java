@@ -70,14 +70,13 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
   }
 
   public void forceNewCluster(RecoveryPlan plan) {
-    open(
-        directory -> {
-          KeyVault keys = vault(directory);
-          directory.beginRecovery(RaftLog.groupIn(directory.log()).orElse(plan.group()).toString());
-          var unused = RaftRecovery.forceNewGroup(plan, keys, settings.time());
-          directory.update(memory -> memory.withRaft(memory.raft(), java.util.Map.of()));
-          return directory;
-        });
+    open(directory -> {
+      KeyVault keys = vault(directory);
+      directory.beginRecovery(RaftLog.groupIn(directory.log()).orElse(plan.group()).toString());
+      var unused = RaftRecovery.forceNewGroup(plan, keys, settings.time());
+      directory.update(memory -> memory.withRaft(memory.raft(), java.util.Map.of()));
+      return directory;
+    });
   }
 
   public String backup(Path file) {
@@ -118,26 +117,25 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
                 settings.externalAuthority(), request, identity, cluster.spec().certificateExpiry())
             : SwarmAuthority.signer(authority, settings.time())
                 .issue(request, identity, cluster.spec().certificateExpiry());
-    open(
-        directory -> {
-          if (directory.hasPartialRestore()) {
-            directory.retire();
-          }
-          if (directory.savedMembership() != null) {
-            throw new ConflictException(
-                settings.directory()
-                    + " already contains the state of a node; restore into an empty directory, or"
-                    + " start the node without a restore to continue with its state");
-          }
-          check.accept(cluster.id());
-          directory.saveRehearsal(Rehearsal.isOf(settings));
-          directory.beginRecovery("");
-          RaftRecovery.restore(state, directory.log(), identity.node().toString(), settings.time());
-          directory.save(
-              new NodeCredentials(pair.getPrivate(), chain, SwarmAuthority.trust(authority)));
-          directory.save(new Memory(settings.hostname(), "", List.of()));
-          return directory;
-        });
+    open(directory -> {
+      if (directory.hasPartialRestore()) {
+        directory.retire();
+      }
+      if (directory.savedMembership() != null) {
+        throw new ConflictException(
+            settings.directory()
+                + " already contains the state of a node; restore into an empty directory, or"
+                + " start the node without a restore to continue with its state");
+      }
+      check.accept(cluster.id());
+      directory.saveRehearsal(Rehearsal.isOf(settings));
+      directory.beginRecovery("");
+      RaftRecovery.restore(state, directory.log(), identity.node().toString(), settings.time());
+      directory.save(
+          new NodeCredentials(pair.getPrivate(), chain, SwarmAuthority.trust(authority)));
+      directory.save(new Memory(settings.hostname(), "", List.of()));
+      return directory;
+    });
     warnOfRevocations(state);
   }
 
@@ -146,14 +144,13 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
    * nothing if the node has taken over the swarm, because it may then have stored further writes.
    */
   public void undoRestore() {
-    open(
-        directory -> {
-          if (awaitsTakeOver(directory)) {
-            new FormationFile(settings.directory()).delete();
-            directory.clear();
-          }
-          return directory;
-        });
+    open(directory -> {
+      if (awaitsTakeOver(directory)) {
+        new FormationFile(settings.directory()).delete();
+        directory.clear();
+      }
+      return directory;
+    });
   }
 
   private static void warnOfRevocations(View state) {
@@ -199,11 +196,10 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
                 host.context(),
                 tx -> {
                   others(tx, node -> node.role() == NodeRole.MANAGER && !node.id().equals(self))
-                      .forEach(
-                          node -> {
-                            VolumeClaims.expectReturn(tx, node);
-                            tx.delete(node.id());
-                          });
+                      .forEach(node -> {
+                        VolumeClaims.expectReturn(tx, node);
+                        tx.delete(node.id());
+                      });
                   if (tx.node(self) == null) {
                     tx.put(Bootstrap.firstNode(self, settings, "", part.ownAddresses()));
                   }

@@ -194,11 +194,10 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
   /** Closes all sessions, so that the nodes connect to another manager. */
   public void closeAll() {
     open.values()
-        .forEach(
-            call ->
-                call.outbox.close(
-                    Status.UNAVAILABLE.withDescription("this manager is shutting down"),
-                    new Metadata()));
+        .forEach(call ->
+            call.outbox.close(
+                Status.UNAVAILABLE.withDescription("this manager is shutting down"),
+                new Metadata()));
   }
 
   /** The server side of one node's session stream. */
@@ -365,11 +364,10 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
       link.close();
       manager
           .loop()
-          .execute(
-              () -> {
-                subscribed = true;
-                networkState.unsubscribe(subscription);
-              });
+          .execute(() -> {
+            subscribed = true;
+            networkState.unsubscribe(subscription);
+          });
     }
   }
 }

@@ -61,10 +61,8 @@ record WorkerBackend(
     View view = known();
     Stream<Diagnosis> conflict =
         group.conflict().stream()
-            .map(
-                found ->
-                    new Diagnosis(
-                        "this worker", view.revision(), view.revision(), List.of(found), ""));
+            .map(found ->
+                new Diagnosis("this worker", view.revision(), view.revision(), List.of(found), ""));
     return peers.run().thenApply(paths -> Stream.concat(paths.stream(), conflict).toList());
   }
 

@@ -88,14 +88,13 @@ public final class WorkerPart implements AutoCloseable {
   private <T> void callUntilDelivered(MethodDescriptor<T, Done> method, T request) {
     calls
         .call(method, request, TELL_LIMIT)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null
-                  && Failures.cause(failure) instanceof UnavailableException
-                  && !calls.isClosed()) {
-                loop.schedule(RETRY, () -> callUntilDelivered(method, request));
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null
+              && Failures.cause(failure) instanceof UnavailableException
+              && !calls.isClosed()) {
+            loop.schedule(RETRY, () -> callUntilDelivered(method, request));
+          }
+        });
   }
 
   @Override

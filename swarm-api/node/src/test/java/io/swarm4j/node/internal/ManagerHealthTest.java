@@ -92,13 +92,12 @@ class ManagerHealthTest {
     List<Voter> voters() {
       return all.stream()
           .filter(other -> other != this)
-          .map(
-              other ->
-                  new Voter(
-                      other.id,
-                      !stopped.contains(other.id) && !stopped.contains(id),
-                      other.hasSession(),
-                      other.fault != null))
+          .map(other ->
+              new Voter(
+                  other.id,
+                  !stopped.contains(other.id) && !stopped.contains(id),
+                  other.hasSession(),
+                  other.fault != null))
           .toList();
     }
 

@@ -145,13 +145,12 @@ class NodeLifecycleTest {
   void aFailedOperationCanBeRepeated() {
     restIn(State.NO_SWARM);
 
-    assertThatThrownBy(
-            () ->
-                lifecycle.run(
-                    Operation.JOIN,
-                    transition -> {
-                      throw new LinkageError("a class is missing");
-                    }))
+    assertThatThrownBy(() ->
+            lifecycle.run(
+                Operation.JOIN,
+                transition -> {
+                  throw new LinkageError("a class is missing");
+                }))
         .hasMessage("a class is missing");
 
     assertThat(lifecycle.<State>call(Operation.JOIN, transition -> state()))
@@ -260,13 +259,12 @@ class NodeLifecycleTest {
   void aNodeIsClosedEvenIfReleasingFails() {
     restIn(State.WORKER);
 
-    assertThatThrownBy(
-            () ->
-                lifecycle.close(
-                    State.CLOSED,
-                    components -> {
-                      throw new IllegalStateException("the disk is gone");
-                    }))
+    assertThatThrownBy(() ->
+            lifecycle.close(
+                State.CLOSED,
+                components -> {
+                  throw new IllegalStateException("the disk is gone");
+                }))
         .hasMessage("the disk is gone");
 
     assertThat(state()).isEqualTo(State.CLOSED);

@@ -62,10 +62,9 @@ record ImageCommands(Map<String, ProgramSpec> commands, Path folder) {
       }
       StringBuilder text = new StringBuilder("#!/bin/sh\n");
       new TreeMap<>(command.env())
-          .forEach(
-              (name, value) ->
-                  text.append("printenv " + quoted(name) + " >/dev/null || export ")
-                      .append(quoted(name + "=" + expand.apply(value)) + "\n"));
+          .forEach((name, value) ->
+              text.append("printenv " + quoted(name) + " >/dev/null || export ")
+                  .append(quoted(name + "=" + expand.apply(value)) + "\n"));
       text.append("[ $# -gt 0 ] || set -- " + line(command.args().stream().map(expand).toList()));
       // Makes the generated wrapper script reset PATH before it runs the real command. The task's
       // PATH includes the wrapper, which could otherwise call itself.

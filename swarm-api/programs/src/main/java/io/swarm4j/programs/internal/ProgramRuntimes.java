@@ -94,9 +94,8 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
   private synchronized void prepareAgent(Time time) {
     if (agentBuilder == null
         && programs.values().stream()
-            .anyMatch(
-                program ->
-                    program.kind() != ProgramSpec.Kind.COMMAND && program.javaHome() == null)) {
+            .anyMatch(program ->
+                program.kind() != ProgramSpec.Kind.COMMAND && program.javaHome() == null)) {
       agentBuilder = time.newThreads("swarm-program-agent").newThread(ProgramRuntimes::buildAgent);
       agentBuilder.start();
     }
@@ -134,24 +133,23 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
 
   private ProcessImages images() {
     ProcessImages.Builder images = ProcessImages.builder();
-    programs.forEach(
-        (name, program) ->
-            images.image(
-                name,
-                JavaCommand.words(program),
-                image -> {
-                  image.args(program.args().toArray(String[]::new));
-                  program.ports().forEach(image::expose);
-                  image.env("LANG", "C.UTF-8");
-                  String path = System.getenv("PATH");
-                  if (path != null) {
-                    image.env("PATH", path);
-                  }
-                  program.env().forEach(image::env);
-                  if (program.stopSignal() != null) {
-                    image.stopSignal(program.stopSignal());
-                  }
-                }));
+    programs.forEach((name, program) ->
+        images.image(
+            name,
+            JavaCommand.words(program),
+            image -> {
+              image.args(program.args().toArray(String[]::new));
+              program.ports().forEach(image::expose);
+              image.env("LANG", "C.UTF-8");
+              String path = System.getenv("PATH");
+              if (path != null) {
+                image.env("PATH", path);
+              }
+              program.env().forEach(image::env);
+              if (program.stopSignal() != null) {
+                image.stopSignal(program.stopSignal());
+              }
+            }));
     return images.build();
   }
 

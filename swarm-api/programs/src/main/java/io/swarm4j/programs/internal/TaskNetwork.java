@@ -143,9 +143,8 @@ final class TaskNetwork {
     List<Ip> found =
         context.service().task().container().hostAddresses().stream()
             .filter(line -> line.name().equalsIgnoreCase(plain))
-            .map(
-                line ->
-                    line.address().equals("host-gateway") ? HOST_GATEWAY : Ip.parse(line.address()))
+            .map(line ->
+                line.address().equals("host-gateway") ? HOST_GATEWAY : Ip.parse(line.address()))
             .toList();
     if (found.isEmpty()) {
       // With Docker Compose semantics, a service name resolves directly to its tasks, even if they

@@ -260,10 +260,8 @@ class KeptFilesTest {
             swarm.await(
                 view ->
                     view.tasksOf(task.serviceId()).stream()
-                        .anyMatch(
-                            other ->
-                                !other.id().equals(task.id())
-                                    && other.state() == TaskState.RUNNING),
+                        .anyMatch(other ->
+                            !other.id().equals(task.id()) && other.state() == TaskState.RUNNING),
                 Peers.LIMIT))
         .isTrue();
   }

@@ -56,42 +56,38 @@ public final class Peer {
           new ServerSocket(BLOCKING),
           new ServerSocket(ON_LOCALHOST, 0, InetAddress.getLoopbackAddress())
         }) {
-      forever(
-          () -> {
-            try (Socket client = server.accept()) {
-              client
-                  .getOutputStream()
-                  .write(answer(client.getRemoteSocketAddress(), client.getLocalPort()));
-            }
-            return null;
-          });
+      forever(() -> {
+        try (Socket client = server.accept()) {
+          client
+              .getOutputStream()
+              .write(answer(client.getRemoteSocketAddress(), client.getLocalPort()));
+        }
+        return null;
+      });
     }
     ServerSocketChannel channel = ServerSocketChannel.open().bind(new InetSocketAddress(CHANNEL));
-    forever(
-        () -> {
-          try (SocketChannel client = channel.accept()) {
-            int port = channel.socket().getLocalPort();
-            return client.write(ByteBuffer.wrap(answer(client.getRemoteAddress(), port)));
-          }
-        });
+    forever(() -> {
+      try (SocketChannel client = channel.accept()) {
+        int port = channel.socket().getLocalPort();
+        return client.write(ByteBuffer.wrap(answer(client.getRemoteAddress(), port)));
+      }
+    });
     var asynchronous =
         AsynchronousServerSocketChannel.open().bind(new InetSocketAddress("0.0.0.0", ASYNCHRONOUS));
-    forever(
-        () -> {
-          try (var client = asynchronous.accept().get()) {
-            int port = ((InetSocketAddress) client.getLocalAddress()).getPort();
-            return client.write(ByteBuffer.wrap(answer(client.getRemoteAddress(), port))).get();
-          }
-        });
+    forever(() -> {
+      try (var client = asynchronous.accept().get()) {
+        int port = ((InetSocketAddress) client.getLocalAddress()).getPort();
+        return client.write(ByteBuffer.wrap(answer(client.getRemoteAddress(), port))).get();
+      }
+    });
     DatagramSocket udp = new DatagramSocket(UDP);
-    forever(
-        () -> {
-          DatagramPacket packet = new DatagramPacket(new byte[100], 100);
-          udp.receive(packet);
-          packet.setData(answer(packet.getSocketAddress(), udp.getLocalPort()));
-          udp.send(packet);
-          return null;
-        });
+    forever(() -> {
+      DatagramPacket packet = new DatagramPacket(new byte[100], 100);
+      udp.receive(packet);
+      packet.setData(answer(packet.getSocketAddress(), udp.getLocalPort()));
+      udp.send(packet);
+      return null;
+    });
     HttpServer http = HttpServer.create(new InetSocketAddress(HTTP), 0);
     http.setExecutor(Executors.newCachedThreadPool());
     http.createContext(

@@ -58,9 +58,8 @@ final class ConnectedTasks {
   private CompletableFuture<Void> awaitOthers(@Nullable NetworkNamespace container) {
     return CompletableFuture.allOf(
         expected.entrySet().stream()
-            .filter(
-                other ->
-                    container != null && other.getValue().identity().equals(container.identity()))
+            .filter(other ->
+                container != null && other.getValue().identity().equals(container.identity()))
             .map(other -> awaitOne(other.getKey()))
             .toArray(CompletableFuture[]::new));
   }
@@ -70,12 +69,11 @@ final class ConnectedTasks {
       return NOW;
     }
     CompletableFuture<Void> done = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          CompletableFuture<Void> shared =
-              contains(task) ? NOW : awaited.computeIfAbsent(task, this::newWaitWithTimeout);
-          Callbacks.thenRun(shared, () -> done.complete(null));
-        });
+    loop.execute(() -> {
+      CompletableFuture<Void> shared =
+          contains(task) ? NOW : awaited.computeIfAbsent(task, this::newWaitWithTimeout);
+      Callbacks.thenRun(shared, () -> done.complete(null));
+    });
     return done;
   }
 

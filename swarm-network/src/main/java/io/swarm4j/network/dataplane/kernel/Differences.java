@@ -24,21 +24,19 @@ final class Differences {
       Map<String, String> intended,
       Map<String, String> actual,
       List<Difference> found) {
-    intended.forEach(
-        (key, value) -> {
-          String present = actual.get(key);
-          if (present == null) {
-            found.add(new Difference(place + key, value.isEmpty() ? "present" : value, ""));
-          } else if (!present.equals(value)) {
-            found.add(new Difference(place + key, value, present));
-          }
-        });
-    actual.forEach(
-        (key, value) -> {
-          if (!intended.containsKey(key)) {
-            found.add(new Difference(place + key, "", value.isEmpty() ? "present" : value));
-          }
-        });
+    intended.forEach((key, value) -> {
+      String present = actual.get(key);
+      if (present == null) {
+        found.add(new Difference(place + key, value.isEmpty() ? "present" : value, ""));
+      } else if (!present.equals(value)) {
+        found.add(new Difference(place + key, value, present));
+      }
+    });
+    actual.forEach((key, value) -> {
+      if (!intended.containsKey(key)) {
+        found.add(new Difference(place + key, "", value.isEmpty() ? "present" : value));
+      }
+    });
   }
 
   static void add(String place, NamespaceTools where, NatTable intended, List<Difference> found) {

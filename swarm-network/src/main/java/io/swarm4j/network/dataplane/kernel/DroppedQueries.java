@@ -66,12 +66,11 @@ final class DroppedQueries {
     Set<String> dropped = bridges(table, SEEN_BEFORE_FILTERS);
     dropped.removeAll(bridges(table, SEEN_AFTER_FILTERS));
     return dropped.stream()
-        .map(
-            bridge ->
-                new Difference(
-                    "the host's firewall for DNS queries from bridge " + bridge,
-                    "a rule that accepts input from s4jb* to port 53 over UDP and TCP",
-                    "a rule that drops the queries"))
+        .map(bridge ->
+            new Difference(
+                "the host's firewall for DNS queries from bridge " + bridge,
+                "a rule that accepts input from s4jb* to port 53 over UDP and TCP",
+                "a rule that drops the queries"))
         .toList();
   }
 

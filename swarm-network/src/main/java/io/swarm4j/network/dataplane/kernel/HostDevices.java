@@ -113,10 +113,9 @@ final class HostDevices {
    */
   private boolean fits(String vxlan, int port) {
     return host.lines("ip", "-d", "link", "show", "dev", vxlan).stream()
-        .anyMatch(
-            words ->
-                after(words, "dstport", "").equals(Integer.toString(port))
-                    && after(words, "local", "").equals(node.toString()));
+        .anyMatch(words ->
+            after(words, "dstport", "").equals(Integer.toString(port))
+                && after(words, "local", "").equals(node.toString()));
   }
 
   /**
@@ -315,11 +314,10 @@ final class HostDevices {
   boolean areJoined(List<Overlay> overlays) {
     Map<String, Link> present = host.links().ours();
     return overlays.stream()
-        .allMatch(
-            overlay -> {
-              Link vxlan = present.get(overlay.vxlan());
-              return vxlan != null && vxlan.master().equals(overlay.bridge());
-            });
+        .allMatch(overlay -> {
+          Link vxlan = present.get(overlay.vxlan());
+          return vxlan != null && vxlan.master().equals(overlay.bridge());
+        });
   }
 
   /** Removes all bridges and VXLAN devices of the swarm. */

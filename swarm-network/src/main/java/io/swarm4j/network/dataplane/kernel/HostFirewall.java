@@ -50,15 +50,14 @@ final class HostFirewall {
   List<Difference> differences() {
     List<Difference> found = new ArrayList<>();
     tables()
-        .forEach(
-            (program, table) -> {
-              if (!table.forwarding().isEmpty()) {
-                String wanted =
-                    "rules that accept the traffic of the s4jb+ bridges, placed after the rules of"
-                        + " DOCKER-USER and FORWARD";
-                found.add(new Difference(program + ", chain " + FilterTable.FORWARD, wanted, ""));
-              }
-            });
+        .forEach((program, table) -> {
+          if (!table.forwarding().isEmpty()) {
+            String wanted =
+                "rules that accept the traffic of the s4jb+ bridges, placed after the rules of"
+                    + " DOCKER-USER and FORWARD";
+            found.add(new Difference(program + ", chain " + FilterTable.FORWARD, wanted, ""));
+          }
+        });
     return found;
   }
 

@@ -41,22 +41,20 @@ final class IngressLinks {
     Isolation after = config.isolation();
     before
         .links()
-        .forEach(
-            (task, address) -> {
-              if (!address.equals(after.links().get(task))) {
-                TaskNamespaces.unlessGone(task, () -> remove(address));
-              }
-            });
+        .forEach((task, address) -> {
+          if (!address.equals(after.links().get(task))) {
+            TaskNamespaces.unlessGone(task, () -> remove(address));
+          }
+        });
     boolean sameCallers = before.callers().equals(after.callers());
     after
         .links()
-        .forEach(
-            (task, address) -> {
-              boolean known = address.equals(before.links().get(task));
-              if (!known || !sameCallers) {
-                TaskNamespaces.unlessGone(task, () -> put(task, address, known, config));
-              }
-            });
+        .forEach((task, address) -> {
+          boolean known = address.equals(before.links().get(task));
+          if (!known || !sameCallers) {
+            TaskNamespaces.unlessGone(task, () -> put(task, address, known, config));
+          }
+        });
   }
 
   private void put(NetworkNamespace namespace, Ip address, boolean known, KernelConfig config) {
@@ -136,14 +134,13 @@ final class IngressLinks {
     List<Difference> found = new ArrayList<>();
     isolation
         .links()
-        .forEach(
-            (task, address) -> {
-              List<Difference> ofTask = new ArrayList<>();
-              TaskNamespaces.unlessGone(task, () -> compare(task, address, isolation, ofTask));
-              if (task.exists()) { // Ignore a task that has exited, possibly during the check.
-                found.addAll(ofTask);
-              }
-            });
+        .forEach((task, address) -> {
+          List<Difference> ofTask = new ArrayList<>();
+          TaskNamespaces.unlessGone(task, () -> compare(task, address, isolation, ofTask));
+          if (task.exists()) { // Ignore a task that has exited, possibly during the check.
+            found.addAll(ofTask);
+          }
+        });
     return found;
   }
 

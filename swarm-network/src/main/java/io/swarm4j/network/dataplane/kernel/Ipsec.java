@@ -143,14 +143,13 @@ final class Ipsec {
     }
     List<String> changes = new ArrayList<>();
     sentByAssociation()
-        .forEach(
-            (id, sent) -> {
-              String content = inForce.states().get(id);
-              if (content != null && sent >= RENEWAL_THRESHOLD) {
-                changes.add("xfrm state delete " + id);
-                changes.add("xfrm state add " + id + " " + content);
-              }
-            });
+        .forEach((id, sent) -> {
+          String content = inForce.states().get(id);
+          if (content != null && sent >= RENEWAL_THRESHOLD) {
+            changes.add("xfrm state delete " + id);
+            changes.add("xfrm state add " + id + " " + content);
+          }
+        });
     host.ip(changes);
     return changes.size() / 2;
   }

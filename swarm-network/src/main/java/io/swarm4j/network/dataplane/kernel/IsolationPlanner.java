@@ -102,13 +102,12 @@ final class IsolationPlanner {
     Network ingress = NetworkLookup.ingress(state);
     Map<NetworkNamespace, Ip> links = new HashMap<>();
     if (on(ingress, self.attachments()).findAny().isPresent()) {
-      namespaces.forEach(
-          (id, namespace) -> {
-            Task task = state.task(id);
-            if (task != null && !task.scope().isEmpty() && Holdings.isHolder(task)) {
-              on(ingress, task.attachments()).forEach(address -> links.put(namespace, address));
-            }
-          });
+      namespaces.forEach((id, namespace) -> {
+        Task task = state.task(id);
+        if (task != null && !task.scope().isEmpty() && Holdings.isHolder(task)) {
+          on(ingress, task.attachments()).forEach(address -> links.put(namespace, address));
+        }
+      });
     }
     return new Isolation(
         List.copyOf(overlays),
@@ -137,12 +136,11 @@ final class IsolationPlanner {
         .filter(range -> !isAddress(range))
         .distinct()
         .sorted(Comparator.comparing(Subnet::first).thenComparing(Subnet::prefix))
-        .forEachOrdered(
-            range -> {
-              if (widest.isEmpty() || !widest.get(widest.size() - 1).covers(range)) {
-                widest.add(range);
-              }
-            });
+        .forEachOrdered(range -> {
+          if (widest.isEmpty() || !widest.get(widest.size() - 1).covers(range)) {
+            widest.add(range);
+          }
+        });
     return widest;
   }
 

@@ -174,12 +174,11 @@ record IsolationTable(Isolation isolation, int port) {
     if (!equals(next)) {
       Map<String, List<String>> before = elements();
       next.elements()
-          .forEach(
-              (set, after) -> {
-                var difference = ListDifference.of(before.getOrDefault(set, List.of()), after);
-                change("delete", set, difference.gone(), commands);
-                change("add", set, difference.added(), commands);
-              });
+          .forEach((set, after) -> {
+            var difference = ListDifference.of(before.getOrDefault(set, List.of()), after);
+            change("delete", set, difference.gone(), commands);
+            change("add", set, difference.added(), commands);
+          });
     }
     return commands;
   }
@@ -218,13 +217,12 @@ record IsolationTable(Isolation isolation, int port) {
     if (!isEmpty()) {
       Map<String, Map<String, String>> actual = NftListing.read(host.table("inet", NAME));
       elements()
-          .forEach(
-              (set, elements) -> {
-                Map<String, String> intended = new TreeMap<>();
-                elements.forEach(element -> intended.put(element, ""));
-                String place = "nftables of the host for scopes, " + set + " ";
-                Differences.add(place, intended, actual.getOrDefault(set, Map.of()), found);
-              });
+          .forEach((set, elements) -> {
+            Map<String, String> intended = new TreeMap<>();
+            elements.forEach(element -> intended.put(element, ""));
+            String place = "nftables of the host for scopes, " + set + " ";
+            Differences.add(place, intended, actual.getOrDefault(set, Map.of()), found);
+          });
     }
     return found;
   }

@@ -244,13 +244,11 @@ public final class KernelNode {
         .forEach((id, overlay) -> addresses.put(id, overlay.address()));
     listen
         .apply(addresses)
-        .whenComplete(
-            (done, failure) ->
-                loop.execute(
-                    () -> {
-                      awaitsNameServer = false;
-                      apply();
-                    }));
+        .whenComplete((done, failure) ->
+            loop.execute(() -> {
+              awaitsNameServer = false;
+              apply();
+            }));
   }
 
   private void finish(KernelConfig config, long asOf, @Nullable Throwable failure) {
@@ -382,13 +380,12 @@ public final class KernelNode {
     KernelConfig next = applying;
     return known.attachments().stream()
         .filter(attachment -> !LanNetworks.isOnLan(view, attachment.network()))
-        .allMatch(
-            attachment ->
-                self.attachments().stream()
-                    .filter(own -> own.network().equals(attachment.network()))
-                    .filter(own -> own.address().isV4() == attachment.address().isV4())
-                    .anyMatch(
-                        own -> has(overlays, own) && (next == null || has(next.overlays(), own))));
+        .allMatch(attachment ->
+            self.attachments().stream()
+                .filter(own -> own.network().equals(attachment.network()))
+                .filter(own -> own.address().isV4() == attachment.address().isV4())
+                .anyMatch(
+                    own -> has(overlays, own) && (next == null || has(next.overlays(), own))));
   }
 
   private boolean has(List<Overlay> present, Attachment own) {
@@ -418,13 +415,12 @@ public final class KernelNode {
    */
   public CompletionStage<Map<NetworkId, Overlay>> ready(Task task) {
     CompletableFuture<Map<NetworkId, Overlay>> done = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          Ready ready = new Ready(task, done);
-          if (!completeIfReady(ready)) {
-            waiting.add(ready);
-          }
-        });
+    loop.execute(() -> {
+      Ready ready = new Ready(task, done);
+      if (!completeIfReady(ready)) {
+        waiting.add(ready);
+      }
+    });
     return done;
   }
 
@@ -460,12 +456,11 @@ public final class KernelNode {
   private CompletionStage<Void> enter(TaskId task, NetworkNamespace namespace) {
     namespaces.put(task, namespace);
     return applyLocalChange()
-        .thenRun(
-            () -> {
-              if (namespace.equals(namespaces.get(task))) {
-                connected.add(task, namespace);
-              }
-            });
+        .thenRun(() -> {
+          if (namespace.equals(namespaces.get(task))) {
+            connected.add(task, namespace);
+          }
+        });
   }
 
   /**
@@ -541,12 +536,11 @@ public final class KernelNode {
    * swarm. The engine's proxy for these ports runs on the host, so the host needs a route to them.
    */
   public void proxied(TaskId task, Set<Integer> ports) {
-    loop.execute(
-        () -> {
-          if (intended.proxy(task, Set.copyOf(ports))) {
-            applyLocalChange();
-          }
-        });
+    loop.execute(() -> {
+      if (intended.proxy(task, Set.copyOf(ports))) {
+        applyLocalChange();
+      }
+    });
   }
 
   /**
@@ -607,13 +601,12 @@ public final class KernelNode {
     loop.execute(() -> inForce(view.revision()).thenRun(() -> reached.complete(null)));
     return reached
         .thenCompose(done -> plane.diagnose(repair))
-        .thenApply(
-            found -> {
-              if (repair && !found.isEmpty()) {
-                refresh();
-              }
-              return found;
-            });
+        .thenApply(found -> {
+          if (repair && !found.isEmpty()) {
+            refresh();
+          }
+          return found;
+        });
   }
 
   /**
@@ -630,11 +623,10 @@ public final class KernelNode {
   public CompletionStage<Void> restoreBridges() {
     return plane
         .restoreBridges()
-        .exceptionally(
-            failure -> {
-              loop.execute(this::applyLocalChange);
-              return null;
-            });
+        .exceptionally(failure -> {
+          loop.execute(this::applyLocalChange);
+          return null;
+        });
   }
 
   private final class Restarts extends RestartSupport {
@@ -657,27 +649,25 @@ public final class KernelNode {
 
     @Override
     public void avoid(Set<TaskId> silent) {
-      loop.execute(
-          () -> {
-            intended.avoid(silent);
-            applyLocalChange();
-          });
+      loop.execute(() -> {
+        intended.avoid(silent);
+        applyLocalChange();
+      });
     }
   }
 
   private List<String> tasksAskingThisNode() {
     List<String> names = new ArrayList<>();
-    namespaces.forEach(
-        (id, namespace) -> {
-          Task task = view.task(id);
-          if (task != null
-              && task.isDesiredAlive()
-              && !task.state().isTerminal()
-              && !task.attachments().isEmpty()
-              && askingThisNode.stream().anyMatch(each -> each.namespace().equals(namespace))) {
-            names.add(view.nameOf(task));
-          }
-        });
+    namespaces.forEach((id, namespace) -> {
+      Task task = view.task(id);
+      if (task != null
+          && task.isDesiredAlive()
+          && !task.state().isTerminal()
+          && !task.attachments().isEmpty()
+          && askingThisNode.stream().anyMatch(each -> each.namespace().equals(namespace))) {
+        names.add(view.nameOf(task));
+      }
+    });
     return names;
   }
 

@@ -130,14 +130,12 @@ public final class KernelPlane implements AutoCloseable {
    * Checks whether the host supports encrypted networks, before the next configuration is applied.
    */
   void checkEncryption() {
-    loop.execute(
-        () -> {
-          noEncryption = kernel.noEncryption();
-          if (noEncryption.isEmpty()) {
-            kernelStateKnown =
-                false; // Running tasks may have to be attached to their bridges again.
-          }
-        });
+    loop.execute(() -> {
+      noEncryption = kernel.noEncryption();
+      if (noEncryption.isEmpty()) {
+        kernelStateKnown = false; // Running tasks may have to be attached to their bridges again.
+      }
+    });
   }
 
   /** Returns what the host lacks for encrypted networks, or an empty string if it supports them. */
@@ -175,15 +173,14 @@ public final class KernelPlane implements AutoCloseable {
    *     {@link #probeHeader}
    */
   public void useDataPath(Ip local, Ip advertised, int probePort) {
-    loop.execute(
-        () -> {
-          node = local;
-          kernel.useDataPath(local, advertised, probePort);
-          if (reservations != null) {
-            reservations.moveTo(local);
-          }
-          kernelStateKnown = false;
-        });
+    loop.execute(() -> {
+      node = local;
+      kernel.useDataPath(local, advertised, probePort);
+      if (reservations != null) {
+        reservations.moveTo(local);
+      }
+      kernelStateKnown = false;
+    });
   }
 
   /** Returns the bytes that must begin a datagram that probes the data path between two nodes. */
@@ -213,18 +210,17 @@ public final class KernelPlane implements AutoCloseable {
    *     configuration has been applied yet
    */
   public CompletionStage<List<Difference>> diagnose(boolean repair) {
-    return onLoop(
-        () -> {
-          KernelConfig present = inForce;
-          if (present == null) {
-            return List.of();
-          }
-          List<Difference> found = kernel.differences(present);
-          if (repair && !found.isEmpty()) {
-            restore(present);
-          }
-          return found;
-        });
+    return onLoop(() -> {
+      KernelConfig present = inForce;
+      if (present == null) {
+        return List.of();
+      }
+      List<Difference> found = kernel.differences(present);
+      if (repair && !found.isEmpty()) {
+        restore(present);
+      }
+      return found;
+    });
   }
 
   /**
@@ -235,22 +231,21 @@ public final class KernelPlane implements AutoCloseable {
    * @return a stage that completes with whether any rules or routes were missing or misplaced
    */
   public CompletionStage<Boolean> restoreIfFlushed() {
-    return onLoop(
-        () -> {
-          KernelConfig present = inForce;
-          if (present == null) {
-            return false;
-          }
-          List<Difference> encryption = kernel.restoreEncryption();
-          logRestored(encryption);
-          List<Difference> rules = kernel.lostRules(present);
-          if (rules.isEmpty()) {
-            return kernel.restoreRules(present) || !encryption.isEmpty();
-          }
-          restore(present);
-          logRestored(rules);
-          return true;
-        });
+    return onLoop(() -> {
+      KernelConfig present = inForce;
+      if (present == null) {
+        return false;
+      }
+      List<Difference> encryption = kernel.restoreEncryption();
+      logRestored(encryption);
+      List<Difference> rules = kernel.lostRules(present);
+      if (rules.isEmpty()) {
+        return kernel.restoreRules(present) || !encryption.isEmpty();
+      }
+      restore(present);
+      logRestored(rules);
+      return true;
+    });
   }
 
   private static void logRestored(List<Difference> lost) {
@@ -274,20 +269,17 @@ public final class KernelPlane implements AutoCloseable {
    * routes and the iptables rules are restored.
    */
   CompletionStage<Void> restoreBridges() {
-    return onLoop(
-        () -> {
-          KernelConfig present = inForce;
-          if (present != null
-              && kernelStateKnown
-              && !kernel.devices().areJoined(present.overlays())) {
-            restore(present);
-          } else if (present != null && kernelStateKnown) {
-            // Restores the order of the firewall rules, because the Docker Engine may have inserted
-            // its own rules before the node's.
-            kernel.restoreRules(present);
-          }
-          return null;
-        });
+    return onLoop(() -> {
+      KernelConfig present = inForce;
+      if (present != null && kernelStateKnown && !kernel.devices().areJoined(present.overlays())) {
+        restore(present);
+      } else if (present != null && kernelStateKnown) {
+        // Restores the order of the firewall rules, because the Docker Engine may have inserted
+        // its own rules before the node's.
+        kernel.restoreRules(present);
+      }
+      return null;
+    });
   }
 
   private void restore(KernelConfig present) {
@@ -309,16 +301,15 @@ public final class KernelPlane implements AutoCloseable {
 
   /** Stops changing a task's network namespace, which has been removed or is about to be. */
   public void forget(String task) {
-    loop.execute(
-        () -> {
-          kernel.tasks().forget(task);
-          KernelConfig present = inForce;
-          if (present != null) {
-            List<LocalTask> others =
-                present.tasks().stream().filter(other -> !other.id().equals(task)).toList();
-            inForce = present.withTasks(others);
-          }
-        });
+    loop.execute(() -> {
+      kernel.tasks().forget(task);
+      KernelConfig present = inForce;
+      if (present != null) {
+        List<LocalTask> others =
+            present.tasks().stream().filter(other -> !other.id().equals(task)).toList();
+        inForce = present.withTasks(others);
+      }
+    });
   }
 
   /**
@@ -326,11 +317,10 @@ public final class KernelPlane implements AutoCloseable {
    * removed. Does nothing if the namespace no longer exists.
    */
   CompletionStage<Void> vacate(NetworkNamespace namespace) {
-    return onLoop(
-        () -> {
-          kernel.tasks().vacate(namespace);
-          return null;
-        });
+    return onLoop(() -> {
+      kernel.tasks().vacate(namespace);
+      return null;
+    });
   }
 
   /**
@@ -376,21 +366,20 @@ public final class KernelPlane implements AutoCloseable {
    * created on the host.
    */
   public CompletionStage<Void> remove() {
-    return onLoop(
-        () -> {
-          if (inForce != null) {
-            inForce.tasks().stream()
-                // Remove the DNS redirection from each task that has one. The task's queries would
-                // otherwise go to a DNS server that no longer exists.
-                .filter(task -> task.detour() != null)
-                .forEach(task -> kernel.tasks().vacate(task.namespace()));
-          }
-          kernel.remove();
-          reserve(KernelConfig.empty(0));
-          inForce = null;
-          kernelStateKnown = false;
-          return null;
-        });
+    return onLoop(() -> {
+      if (inForce != null) {
+        inForce.tasks().stream()
+            // Remove the DNS redirection from each task that has one. The task's queries would
+            // otherwise go to a DNS server that no longer exists.
+            .filter(task -> task.detour() != null)
+            .forEach(task -> kernel.tasks().vacate(task.namespace()));
+      }
+      kernel.remove();
+      reserve(KernelConfig.empty(0));
+      inForce = null;
+      kernelStateKnown = false;
+      return null;
+    });
   }
 
   private <T> CompletionStage<T> onLoop(Supplier<T> work) {
@@ -399,15 +388,14 @@ public final class KernelPlane implements AutoCloseable {
       result.completeExceptionally(new UnavailableException("the data plane is closed"));
       return result;
     }
-    loop.execute(
-        () -> {
-          try {
-            result.complete(work.get());
-          } catch (RuntimeException e) {
-            log.debug("An operation of the kernel's data plane failed", e);
-            result.completeExceptionally(e);
-          }
-        });
+    loop.execute(() -> {
+      try {
+        result.complete(work.get());
+      } catch (RuntimeException e) {
+        log.debug("An operation of the kernel's data plane failed", e);
+        result.completeExceptionally(e);
+      }
+    });
     return result.minimalCompletionStage();
   }
 

@@ -143,10 +143,9 @@ final class KernelPlanner {
    */
   private Set<Target> called(State state, List<LocalTask> tasks) {
     Set<Target> called = new HashSet<>();
-    proxied.forEach(
-        (id, ports) ->
-            addresses(Stream.ofNullable(state.task(id)).toList())
-                .forEach(address -> ports.forEach(port -> called.add(new Target(address, port)))));
+    proxied.forEach((id, ports) ->
+        addresses(Stream.ofNullable(state.task(id)).toList())
+            .forEach(address -> ports.forEach(port -> called.add(new Target(address, port)))));
     for (LocalTask task : tasks) {
       if (task.detour() instanceof BeforeEngine detour) {
         called.add(new Target(detour.container(), detour.wayBack().getPort()));
@@ -197,26 +196,23 @@ final class KernelPlanner {
    */
   private List<LocalTask> tasks(State state, Map<TaskId, NetworkNamespace> namespaces) {
     Map<NetworkNamespace, List<Task>> containers = new LinkedHashMap<>();
-    namespaces.forEach(
-        (id, namespace) -> {
-          Task task = state.task(id);
-          if (task != null) {
-            containers.computeIfAbsent(namespace, first -> new ArrayList<>(1)).add(task);
-          }
-        });
+    namespaces.forEach((id, namespace) -> {
+      Task task = state.task(id);
+      if (task != null) {
+        containers.computeIfAbsent(namespace, first -> new ArrayList<>(1)).add(task);
+      }
+    });
     List<LocalTask> local = new ArrayList<>();
     Map<TaskId, Outlook> seen = new HashMap<>();
-    containers.forEach(
-        (namespace, tasks) -> {
-          LocalTask container = container(state, namespace, tasks);
-          local.add(container);
-          NameDetour detour = container.detour();
-          if ((detour != null && !(detour instanceof ToOtherNode)) || tasks.size() > 1) {
-            Outlook outlook =
-                new Outlook(networks(tasks), detour == null ? null : detour.wayBack());
-            tasks.forEach(task -> seen.put(task.id(), outlook));
-          }
-        });
+    containers.forEach((namespace, tasks) -> {
+      LocalTask container = container(state, namespace, tasks);
+      local.add(container);
+      NameDetour detour = container.detour();
+      if ((detour != null && !(detour instanceof ToOtherNode)) || tasks.size() > 1) {
+        Outlook outlook = new Outlook(networks(tasks), detour == null ? null : detour.wayBack());
+        tasks.forEach(task -> seen.put(task.id(), outlook));
+      }
+    });
     outlooks = Map.copyOf(seen);
     return local;
   }

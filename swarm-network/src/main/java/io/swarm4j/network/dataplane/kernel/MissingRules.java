@@ -65,24 +65,22 @@ final class MissingRules {
       return;
     }
     Map<String, Integer> counts = NftListing.countRules(listing);
-    rules.forEach(
-        (chain, wanted) -> {
-          int actual = counts.getOrDefault(chain, 0);
-          if (actual < wanted) {
-            String place = CHAIN + table + " " + chain;
-            found.add(new Difference(place, wanted + " rules", actual + " rules"));
-          }
-        });
+    rules.forEach((chain, wanted) -> {
+      int actual = counts.getOrDefault(chain, 0);
+      if (actual < wanted) {
+        String place = CHAIN + table + " " + chain;
+        found.add(new Difference(place, wanted + " rules", actual + " rules"));
+      }
+    });
     Map<String, Map<String, String>> sets = NftListing.read(listing);
-    elements.forEach(
-        (set, wanted) -> {
-          Set<String> actual = sets.getOrDefault(set, Map.of()).keySet();
-          if (actual.size() < Set.copyOf(wanted).size()
-              || wanted.stream().anyMatch(element -> lacks(actual, element))) {
-            String place = "nftables set " + table + " " + set;
-            found.add(new Difference(place, String.join(", ", wanted), String.join(", ", actual)));
-          }
-        });
+    elements.forEach((set, wanted) -> {
+      Set<String> actual = sets.getOrDefault(set, Map.of()).keySet();
+      if (actual.size() < Set.copyOf(wanted).size()
+          || wanted.stream().anyMatch(element -> lacks(actual, element))) {
+        String place = "nftables set " + table + " " + set;
+        found.add(new Difference(place, String.join(", ", wanted), String.join(", ", actual)));
+      }
+    });
   }
 
   private static boolean lacks(Set<String> actual, String element) {

@@ -91,9 +91,8 @@ final class NameHandover {
 
   private static Stream<Ip> addresses(Node node, List<Network> networks) {
     return networks.stream()
-        .flatMap(
-            network ->
-                node.attachments().stream().filter(each -> each.network().equals(network.id())))
+        .flatMap(network ->
+            node.attachments().stream().filter(each -> each.network().equals(network.id())))
         .map(Attachment::address)
         .filter(Ip::isV4);
   }

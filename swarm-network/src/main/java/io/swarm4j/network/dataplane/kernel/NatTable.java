@@ -359,12 +359,11 @@ record NatTable(
    * addresses. Passes the key and the backend's address of each map element to {@code action}.
    */
   void forEachSlot(Kind kind, BiConsumer<String, String> action) {
-    elements.forEach(
-        (map, slots) -> {
-          if (kind.hasSlotsIn(map)) {
-            slots.forEach(action);
-          }
-        });
+    elements.forEach((map, slots) -> {
+      if (kind.hasSlotsIn(map)) {
+        slots.forEach(action);
+      }
+    });
   }
 
   /**
@@ -587,13 +586,12 @@ record NatTable(
    * element with the same key is added later.
    */
   private void changeTurns(NatTable next, List<String> commands) {
-    next.turns.forEach(
-        (chain, rule) -> {
-          if (!rule.equals(turns.get(chain))) {
-            emptyChain(chain, commands);
-            add("rule", chain, rule, commands);
-          }
-        });
+    next.turns.forEach((chain, rule) -> {
+      if (!rule.equals(turns.get(chain))) {
+        emptyChain(chain, commands);
+        add("rule", chain, rule, commands);
+      }
+    });
     for (String chain : turns.keySet()) {
       if (!next.turns.containsKey(chain)) {
         emptyChain(chain, commands);
@@ -622,26 +620,23 @@ record NatTable(
       List<String> fresh = new ArrayList<>();
       entry
           .getValue()
-          .forEach(
-              (key, value) -> {
-                if (!value.equals(before.get(key))) {
-                  fresh.add(value.isEmpty() ? key : key + " : " + value);
-                }
-              });
+          .forEach((key, value) -> {
+            if (!value.equals(before.get(key))) {
+              fresh.add(value.isEmpty() ? key : key + " : " + value);
+            }
+          });
       added.addAll(family.elements("add", map, fresh));
     }
-    elements.forEach(
-        (map, before) -> {
-          Map<String, String> after = next.elements.getOrDefault(map, Map.of());
-          List<String> stale = new ArrayList<>();
-          before.forEach(
-              (key, value) -> {
-                if (!value.equals(after.get(key))) {
-                  stale.add(key);
-                }
-              });
-          removed.addAll(family.elements("delete", map, stale));
-        });
+    elements.forEach((map, before) -> {
+      Map<String, String> after = next.elements.getOrDefault(map, Map.of());
+      List<String> stale = new ArrayList<>();
+      before.forEach((key, value) -> {
+        if (!value.equals(after.get(key))) {
+          stale.add(key);
+        }
+      });
+      removed.addAll(family.elements("delete", map, stale));
+    });
     List<String> commands = new ArrayList<>(made);
     changeTurns(next, commands);
     commands.addAll(removed);

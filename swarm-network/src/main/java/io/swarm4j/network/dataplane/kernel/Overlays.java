@@ -148,10 +148,9 @@ final class Overlays {
         .map(IpPool::subnet)
         .filter(each -> each.contains(own))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "address " + own + " is not in a subnet of network " + network.name()));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "address " + own + " is not in a subnet of network " + network.name()));
   }
 
   /**
@@ -176,20 +175,19 @@ final class Overlays {
     Ip self = underlayAddress(state, node);
     locations
         .of(network.id())
-        .forEach(
-            (ip, at) -> {
-              if (at.node().equals(node)) {
-                if (ip.isV4()) {
-                  present.add(ip);
-                }
-              } else if (ip.isV4() || ipv6 != null) {
-                Ip address = underlay.computeIfAbsent(at.node(), id -> underlayAddress(state, id));
-                // A VXLAN device rejects destinations of the other address family.
-                if (address != null && (self == null || self.isV4() == address.isV4())) {
-                  remotes.add(new Remote(ip, at.link(), address));
-                }
-              }
-            });
+        .forEach((ip, at) -> {
+          if (at.node().equals(node)) {
+            if (ip.isV4()) {
+              present.add(ip);
+            }
+          } else if (ip.isV4() || ipv6 != null) {
+            Ip address = underlay.computeIfAbsent(at.node(), id -> underlayAddress(state, id));
+            // A VXLAN device rejects destinations of the other address family.
+            if (address != null && (self == null || self.isV4() == address.isV4())) {
+              remotes.add(new Remote(ip, at.link(), address));
+            }
+          }
+        });
     if (network.spec().ingress() && state.networks().stream().anyMatch(Network::onLan)) {
       // A task on the LAN would send its replies there. It therefore does not count as local, so
       // that the clients of its published ports are masqueraded.

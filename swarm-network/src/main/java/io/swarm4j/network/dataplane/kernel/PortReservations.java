@@ -72,10 +72,9 @@ final class PortReservations implements AutoCloseable {
   private static boolean leadsIntoOverlays(PublishedPort port, KernelConfig config) {
     return port.protocol() != Protocol.SCTP
         && port.targets().stream()
-            .allMatch(
-                target ->
-                    config.overlays().stream()
-                        .anyMatch(overlay -> overlay.subnet().contains(target.address())));
+            .allMatch(target ->
+                config.overlays().stream()
+                    .anyMatch(overlay -> overlay.subnet().contains(target.address())));
   }
 
   /**

@@ -47,23 +47,20 @@ class AwaitedNodesTest {
 
   private Node node(String name, String address) {
     Node node = swarm.node(name, address);
-    return swarm.run(
-        tx ->
-            tx.put(
-                tx.node(node.id())
-                    .withDescription(node.description().withDataPathAddress(address))));
+    return swarm.run(tx ->
+        tx.put(
+            tx.node(node.id()).withDescription(node.description().withDataPathAddress(address))));
   }
 
   private Task run(Service service, Node node) {
     Task task = swarm.task(service, ++slots);
-    swarm.run(
-        tx ->
-            tx.put(
-                tx.task(task.id())
-                    .with()
-                    .nodeId(node.id())
-                    .status(TaskStatus.of(TaskState.RUNNING, tx.now(), ""))
-                    .build()));
+    swarm.run(tx ->
+        tx.put(
+            tx.task(task.id())
+                .with()
+                .nodeId(node.id())
+                .status(TaskStatus.of(TaskState.RUNNING, tx.now(), ""))
+                .build()));
     planner.reset(swarm.view());
     return swarm.now(task);
   }

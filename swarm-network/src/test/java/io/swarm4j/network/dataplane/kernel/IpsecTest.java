@@ -43,13 +43,12 @@ class IpsecTest {
   @Test
   void encryptedNetworksAreRefusedWithTheKernelsReason() {
     KernelPlane plane =
-        plane(
-            (command, input) -> {
-              if (input.contains("xfrm state add")) {
-                throw new KernelException("Error: Requested AEAD algorithm not found.");
-              }
-              return "";
-            });
+        plane((command, input) -> {
+          if (input.contains("xfrm state add")) {
+            throw new KernelException("Error: Requested AEAD algorithm not found.");
+          }
+          return "";
+        });
     Fault fault = plane.unsupported(ENCRYPTED).get(0);
     assertThat(fault.toString())
         .contains("encrypted", "ESP", "Requested AEAD algorithm not found", "between the nodes");
@@ -60,13 +59,12 @@ class IpsecTest {
   void encryptedNetworksAreTakenWhereTheKernelHasEspAndTheProbeLeavesNothing() {
     List<String> told = new ArrayList<>();
     KernelPlane plane =
-        plane(
-            (command, input) -> {
-              if (input.contains("xfrm")) {
-                told.add(input);
-              }
-              return "";
-            });
+        plane((command, input) -> {
+          if (input.contains("xfrm")) {
+            told.add(input);
+          }
+          return "";
+        });
     assertThat(plane.unsupported(ENCRYPTED)).isEmpty();
     assertThat(told).hasSize(2);
     assertThat(told.get(0)).startsWith("xfrm state add src 127.0.0.1 dst 127.0.0.1 proto esp spi");

@@ -322,9 +322,8 @@ class KernelIsolationTest {
     assertThat(hosts.get("a1", A2.own(), 80)).as("the tenant's own network").isEqualTo("a2");
     String noPorts = "/^Udp: [0-9]/ { n += $3 } /^Udp6NoPorts/ { n += $2 } END { printf n }";
     return Stream.of("h1", "h2", "g1", "g2", "plain", "ext")
-        .filter(
-            name ->
-                !hosts.run(name, "awk", noPorts, "/proc/net/snmp", "/proc/net/snmp6").equals("0"))
+        .filter(name ->
+            !hosts.run(name, "awk", noPorts, "/proc/net/snmp", "/proc/net/snmp6").equals("0"))
         .toList();
   }
 

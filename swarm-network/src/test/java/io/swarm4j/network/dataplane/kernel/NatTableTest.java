@@ -130,13 +130,10 @@ class NatTableTest {
     List<String> changes =
         NatTable.ofHost(before.without(after)).changesTo(NatTable.ofHost(after.without(before)));
     assertThat(changes)
-        .anyMatch(
-            change ->
-                change.startsWith("delete element ip swarm4j published2_tcp { 6 . 1007 . 0:1 }"))
-        .anyMatch(
-            change ->
-                change.contains(
-                    "add element ip swarm4j published2_tcp { 6 . 1007 . 0:1 : 10.3.0.1"))
+        .anyMatch(change ->
+            change.startsWith("delete element ip swarm4j published2_tcp { 6 . 1007 . 0:1 }"))
+        .anyMatch(change ->
+            change.contains("add element ip swarm4j published2_tcp { 6 . 1007 . 0:1 : 10.3.0.1"))
         .noneMatch(change -> change.contains("6 . 1008"));
     assertThat(NatTable.ofHost(after).changesTo(NatTable.ofHost(after))).isEmpty();
   }
@@ -144,15 +141,14 @@ class NatTableTest {
   private static KernelConfig config(long revision, int ports, int changed) {
     List<PublishedPort> published =
         IntStream.range(0, ports)
-            .mapToObj(
-                i ->
-                    new PublishedPort(
-                        null,
-                        Protocol.TCP,
-                        1_000 + i,
-                        List.of(
-                            new Target(Ip.v4(10, i == changed ? 3 : 2, 0, 1), 80),
-                            new Target(Ip.v4(10, 2, 0, 2), 80))))
+            .mapToObj(i ->
+                new PublishedPort(
+                    null,
+                    Protocol.TCP,
+                    1_000 + i,
+                    List.of(
+                        new Target(Ip.v4(10, i == changed ? 3 : 2, 0, 1), 80),
+                        new Target(Ip.v4(10, 2, 0, 2), 80))))
             .toList();
     return new KernelConfig(revision, List.of(), published, Set.of(), List.of());
   }

@@ -71,18 +71,18 @@ public final class BalancerMeasurement {
         String.format(
             Locale.ROOT,
             """
-        global
-          nbthread 1
-          maxconn 4000
-        defaults
-          mode tcp
-          timeout connect 5s
-          timeout client 60s
-          timeout server 60s
-        listen web
-          bind 127.0.0.1:%d
-          server a 127.0.0.1:%d
-        """,
+            global
+              nbthread 1
+              maxconn 4000
+            defaults
+              mode tcp
+              timeout connect 5s
+              timeout client 60s
+              timeout server 60s
+            listen web
+              bind 127.0.0.1:%d
+              server a 127.0.0.1:%d
+            """,
             port,
             serverPort));
     Process process = children.start(List.of(HAPROXY.toString(), "-db", "-f", config.toString()));

@@ -48,17 +48,16 @@ final class Children implements AutoCloseable {
   /** Makes this process exit when its parent closes the standard input or dies. */
   static void endWithStandardInput() {
     Thread watcher =
-        new Thread(
-            () -> {
-              try {
-                while (System.in.read() >= 0) {
-                  // The parent never sends any data.
-                }
-              } catch (IOException e) {
-                // The parent has died.
-              }
-              Runtime.getRuntime().halt(0);
-            });
+        new Thread(() -> {
+          try {
+            while (System.in.read() >= 0) {
+              // The parent never sends any data.
+            }
+          } catch (IOException e) {
+            // The parent has died.
+          }
+          Runtime.getRuntime().halt(0);
+        });
     watcher.setDaemon(true);
     watcher.start();
   }

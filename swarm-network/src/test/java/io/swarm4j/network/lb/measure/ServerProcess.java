@@ -34,14 +34,13 @@ final class ServerProcess {
 
   private void run() throws IOException {
     while (true) {
-      selector.select(
-          key -> {
-            if (key.isAcceptable()) {
-              accept();
-            } else {
-              answer(key);
-            }
-          });
+      selector.select(key -> {
+        if (key.isAcceptable()) {
+          accept();
+        } else {
+          answer(key);
+        }
+      });
     }
   }
 

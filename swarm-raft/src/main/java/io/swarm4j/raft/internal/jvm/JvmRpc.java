@@ -111,12 +111,11 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     RaftServer peer = peer(request.getServerRequest());
-    return callOnNewThread(
-        () -> {
-          RaftServer.Division member = member(peer, request.getServerRequest());
-          RequestVoteReplyProto reply = StaleVoters.answer(request, member);
-          return reply == null ? peer.requestVote(request) : reply;
-        });
+    return callOnNewThread(() -> {
+      RaftServer.Division member = member(peer, request.getServerRequest());
+      RequestVoteReplyProto reply = StaleVoters.answer(request, member);
+      return reply == null ? peer.requestVote(request) : reply;
+    });
   }
 
   private static RaftServer.Division member(RaftServer peer, RaftRpcRequestProto request)
@@ -158,13 +157,11 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     return LeaderRequests.of(member)
         .append(request, member, peer::appendEntriesAsync)
         .thenApply(reply -> AppendRequests.acknowledging(request, reply))
-        .thenCompose(
-            reply ->
-                DurableReplies.isPremature(reply, member)
-                    ? CompletableFuture.failedFuture(
-                        new IOException(
-                            "manager " + peer.getId() + " is still writing the entries"))
-                    : CompletableFuture.completedFuture(reply));
+        .thenCompose(reply ->
+            DurableReplies.isPremature(reply, member)
+                ? CompletableFuture.failedFuture(
+                    new IOException("manager " + peer.getId() + " is still writing the entries"))
+                : CompletableFuture.completedFuture(reply));
   }
 
   @Override

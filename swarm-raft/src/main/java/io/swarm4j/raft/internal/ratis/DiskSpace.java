@@ -118,9 +118,7 @@ public final class DiskSpace {
           cause);
     }
     return Shortages.behind(manager, cause)
-        .orElseGet(
-            () ->
-                new UnavailableException(
-                    problem + "Repair the disk, and start the node again", cause));
+        .orElseGet(() ->
+            new UnavailableException(problem + "Repair the disk, and start the node again", cause));
   }
 }

@@ -120,12 +120,11 @@ public final class OpenConnections implements AutoCloseable {
   private void touch(String member) {
     wires
         .touch(member)
-        .whenComplete(
-            (answer, failure) -> {
-              if (failure != null) {
-                loop.execute(() -> drop(member, failure));
-              }
-            });
+        .whenComplete((answer, failure) -> {
+          if (failure != null) {
+            loop.execute(() -> drop(member, failure));
+          }
+        });
   }
 
   /**

@@ -157,13 +157,12 @@ public final class QuorumCheck {
       Collection<RaftPeer> former = members.getPreviousPeers();
       CompletableFuture<@Nullable Void> result =
           former.isEmpty() ? present : CompletableFuture.allOf(present, majority(former, term));
-      return result.thenRun(
-          () ->
-              quickest =
-                  terms.keySet().stream()
-                      .filter(id -> !id.equals(self) && !id.equals(leader))
-                      .filter(id -> termOf(id).getNow(NO_ANSWER) == term)
-                      .collect(Collectors.toUnmodifiableSet()));
+      return result.thenRun(() ->
+          quickest =
+              terms.keySet().stream()
+                  .filter(id -> !id.equals(self) && !id.equals(leader))
+                  .filter(id -> termOf(id).getNow(NO_ANSWER) == term)
+                  .collect(Collectors.toUnmodifiableSet()));
     }
 
     private CompletableFuture<@Nullable Void> majority(Collection<RaftPeer> peers, long term) {

@@ -55,11 +55,10 @@ class ThreadWatchTest {
         Daemon.newBuilder()
             .setName("updater")
             .setThreadGroup(threads)
-            .setRunnable(
-                () -> {
-                  full.join();
-                  throw new OutOfMemoryError("test");
-                })
+            .setRunnable(() -> {
+              full.join();
+              throw new OutOfMemoryError("test");
+            })
             .build();
     updater.start();
     time.settle();

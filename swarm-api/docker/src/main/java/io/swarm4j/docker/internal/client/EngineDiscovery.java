@@ -281,12 +281,11 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
         .filter(EngineDiscovery::listens)
         .findFirst()
         .or(() -> existing.stream().findFirst())
-        .orElseThrow(
-            () ->
-                new UnavailableException(
-                    "no container engine was found at "
-                        + sockets
-                        + "; start Docker or Podman, or set DOCKER_HOST"));
+        .orElseThrow(() ->
+            new UnavailableException(
+                "no container engine was found at "
+                    + sockets
+                    + "; start Docker or Podman, or set DOCKER_HOST"));
   }
 
   private static boolean listens(EngineAddress socket) {

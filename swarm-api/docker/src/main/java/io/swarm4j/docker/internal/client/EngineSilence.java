@@ -48,11 +48,10 @@ public final class EngineSilence {
 
   private void ping() {
     Callbacks.whenComplete(
-        work.call(
-            () -> {
-              engine.ping();
-              return restartTimer().isDone();
-            }),
+        work.call(() -> {
+          engine.ping();
+          return restartTimer().isDone();
+        }),
         (done, failure) -> {
           if (failure != null) {
             loop.schedule(PAUSE, this::ping);

@@ -57,11 +57,9 @@ public final class HijackedStream implements AutoCloseable {
                   () -> Optional.of(upgrade(connection, path, json)),
                   Optional::<HijackedStream>empty)
               .get();
-      return upgraded.orElseThrow(
-          () ->
-              new SocketTimeoutException(
-                  "the container engine has not opened the stream within "
-                      + Durations.exact(limit)));
+      return upgraded.orElseThrow(() ->
+          new SocketTimeoutException(
+              "the container engine has not opened the stream within " + Durations.exact(limit)));
     } catch (ExecutionException failed) {
       throw failed.getCause() instanceof IOException cause ? cause : new IOException(failed);
     } catch (InterruptedException stop) {

@@ -113,11 +113,10 @@ public final class RetryQueue {
    * gone away with the outage.
    */
   public void tryNow() {
-    loop.execute(
-        () -> {
-          open.forEach(Call::hurry);
-          pump();
-        });
+    loop.execute(() -> {
+      open.forEach(Call::hurry);
+      pump();
+    });
   }
 
   /**
@@ -209,12 +208,11 @@ public final class RetryQueue {
     }
 
     private void afterwards(Runnable step) {
-      loop.execute(
-          () -> {
-            callsInFlight--;
-            step.run();
-            pump();
-          });
+      loop.execute(() -> {
+        callsInFlight--;
+        step.run();
+        pump();
+      });
     }
 
     private void succeed(T found) {

@@ -183,12 +183,11 @@ public record StoredLogins(Path folder, String helpers, String variable) {
    */
   private static Optional<AuthConfig> written(JsonNode logins, String registry) {
     return login(logins.path(registry), registry)
-        .or(
-            () ->
-                logins.properties().stream()
-                    .filter(entry -> host(entry.getKey()).equals(host(registry)))
-                    .flatMap(entry -> login(entry.getValue(), registry).stream())
-                    .findFirst());
+        .or(() ->
+            logins.properties().stream()
+                .filter(entry -> host(entry.getKey()).equals(host(registry)))
+                .flatMap(entry -> login(entry.getValue(), registry).stream())
+                .findFirst());
   }
 
   private static String host(String address) {

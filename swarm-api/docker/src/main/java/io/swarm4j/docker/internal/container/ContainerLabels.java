@@ -95,10 +95,9 @@ public final class ContainerLabels {
     return PAYLOAD
         .matcher(labels.getOrDefault(PAYLOADS, ""))
         .results()
-        .map(
-            each ->
-                new PayloadVersion(
-                    each.group(1).equals("secret"), each.group(2), Integer.parseInt(each.group(3))))
+        .map(each ->
+            new PayloadVersion(
+                each.group(1).equals("secret"), each.group(2), Integer.parseInt(each.group(3))))
         .toList();
   }
 

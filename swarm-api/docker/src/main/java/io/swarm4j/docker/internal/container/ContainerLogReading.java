@@ -190,14 +190,13 @@ public final class ContainerLogReading implements AutoCloseable {
     } else if (cause == null || EngineFailures.isTransientServerError(cause)) {
       source
           .runs()
-          .whenComplete(
-              (runs, failure) -> {
-                if (Boolean.TRUE.equals(runs)) {
-                  resumeLater();
-                } else {
-                  tools.work().execute(last);
-                }
-              });
+          .whenComplete((runs, failure) -> {
+            if (Boolean.TRUE.equals(runs)) {
+              resumeLater();
+            } else {
+              tools.work().execute(last);
+            }
+          });
     } else {
       last.run(); // The container was removed, or its log cannot be read.
     }

@@ -175,13 +175,12 @@ public final class ContainerMounts {
     return Arrays.stream(BindPropagation.values())
         .filter(each -> each.name().replace("_", "").equalsIgnoreCase(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                EngineFailures.startFailed(
-                    "bind propagation "
-                        + name
-                        + " is unknown; use one of "
-                        + Arrays.toString(BindPropagation.values())));
+        .orElseThrow(() ->
+            EngineFailures.startFailed(
+                "bind propagation "
+                    + name
+                    + " is unknown; use one of "
+                    + Arrays.toString(BindPropagation.values())));
   }
 
   private static com.github.dockerjava.api.model.Mount volume(

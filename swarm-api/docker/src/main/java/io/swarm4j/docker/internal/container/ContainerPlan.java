@@ -163,9 +163,8 @@ public record ContainerPlan(
       config.withInit(spec.init());
     }
     List<Mount> all = new ArrayList<>(mounts);
-    files.forEach(
-        (target, source) ->
-            all.add(Mount.bind(source.toString(), target).withReadOnly(!isWritable(target))));
+    files.forEach((target, source) ->
+        all.add(Mount.bind(source.toString(), target).withReadOnly(!isWritable(target))));
     ContainerMounts.applyTo(config, all, engine);
     AssignedDevices.addTo(config, context.task().assigned());
     dns(config);

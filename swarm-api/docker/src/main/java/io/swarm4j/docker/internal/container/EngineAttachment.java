@@ -53,22 +53,21 @@ public final class EngineAttachment implements Interaction {
     this.container = container;
     this.terminal = terminal;
     this.output =
-        work.callUntilDone(
-            () -> {
-              try (HijackedStream hijacked = HijackedStream.open(engine, work, path(input), "")) {
-                if (input) {
-                  // Do not signal the end of the input, because the engine would close the whole
-                  // connection.
-                  work.execute(() -> hijacked.sendOpenEnded(streams.stdin()));
-                }
-                hijacked.receive(terminal, streams);
-              }
-              if (!endsSoon(end)) {
-                throw new IOException(
-                    "the connection to the container engine has ended before the task");
-              }
-              return null;
-            });
+        work.callUntilDone(() -> {
+          try (HijackedStream hijacked = HijackedStream.open(engine, work, path(input), "")) {
+            if (input) {
+              // Do not signal the end of the input, because the engine would close the whole
+              // connection.
+              work.execute(() -> hijacked.sendOpenEnded(streams.stdin()));
+            }
+            hijacked.receive(terminal, streams);
+          }
+          if (!endsSoon(end)) {
+            throw new IOException(
+                "the connection to the container engine has ended before the task");
+          }
+          return null;
+        });
     this.exit = output.thenCompose(done -> end).thenApply(Exit::code);
   }
 
@@ -99,18 +98,13 @@ public final class EngineAttachment implements Interaction {
   @Override
   public void resize(TerminalSize size) {
     if (terminal) {
-      work.execute(
-          () -> {
-            try {
-              engine
-                  .calls()
-                  .resizeContainerCmd(container)
-                  .withSize(size.rows(), size.columns())
-                  .exec();
-            } catch (RuntimeException ended) {
-              LOG.debug("the container's terminal could not be resized", ended);
-            }
-          });
+      work.execute(() -> {
+        try {
+          engine.calls().resizeContainerCmd(container).withSize(size.rows(), size.columns()).exec();
+        } catch (RuntimeException ended) {
+          LOG.debug("the container's terminal could not be resized", ended);
+        }
+      });
     }
   }
 

@@ -45,10 +45,9 @@ public record EngineContainers(EngineConnection engine) {
     boolean onBridge =
         "bridge".equals(Objects.requireNonNull(command.getHostConfig()).getNetworkMode())
             && !endpoints.containsKey("bridge");
-    endpoints.forEach(
-        (network, endpoint) ->
-            (!onBridge && (initial.isEmpty() || engine.supportsApi(1, 44)) ? initial : later)
-                .put(network, endpoint));
+    endpoints.forEach((network, endpoint) ->
+        (!onBridge && (initial.isEmpty() || engine.supportsApi(1, 44)) ? initial : later)
+            .put(network, endpoint));
     String id = engine.create(command, initial);
     try {
       later.forEach((network, endpoint) -> connect(id, network, endpoint));

@@ -96,11 +96,10 @@ public abstract class EngineTask extends SteppedContainer implements EngineConta
   protected final CompletionStage<Void> onWorker(Step step) {
     return tools
         .work()
-        .<Void>call(
-            () -> {
-              step.run();
-              return null;
-            });
+        .<Void>call(() -> {
+          step.run();
+          return null;
+        });
   }
 
   protected final <T extends @Nullable Object> CompletionStage<T> whileRunning(Callable<T> call) {

@@ -26,11 +26,10 @@ public final class FileArchives {
   public static void copy(
       EngineConnection engine, Map<String, TaskFile> files, String container, String folder) {
     Map<String, Map<String, TaskFile>> byFolder = new LinkedHashMap<>();
-    files.forEach(
-        (name, file) -> {
-          String path = (folder + "/" + name).replaceAll("/+", "/");
-          byFolder.computeIfAbsent(parent(path), first -> new LinkedHashMap<>()).put(path, file);
-        });
+    files.forEach((name, file) -> {
+      String path = (folder + "/" + name).replaceAll("/+", "/");
+      byFolder.computeIfAbsent(parent(path), first -> new LinkedHashMap<>()).put(path, file);
+    });
     byFolder.forEach((parent, siblings) -> unpack(engine, siblings, container, parent));
   }
 

@@ -102,11 +102,10 @@ public final class HostNames {
    */
   private static boolean keepsData(ContainerSpec spec) {
     return spec.mounts().stream()
-        .anyMatch(
-            mount ->
-                mount.type() == Mount.MountType.BIND
-                    ? !mount.readOnly()
-                    : mount.type() != Mount.MountType.TMPFS);
+        .anyMatch(mount ->
+            mount.type() == Mount.MountType.BIND
+                ? !mount.readOnly()
+                : mount.type() != Mount.MountType.TMPFS);
   }
 
   private boolean isTaken(TaskContext task, String hostname) {
@@ -157,24 +156,21 @@ public final class HostNames {
   public void watch(TaskContext task, String hostname, CompletionStage<?> end) {
     TaskId id = task.task().id();
     Watched added = new Watched(task, hostname);
-    loop.execute(
-        () -> {
-          for (Watched other : watched.values()) {
-            compare(added, other);
-            compare(other, added);
-          }
-          watched.put(id, added);
-        });
+    loop.execute(() -> {
+      for (Watched other : watched.values()) {
+        compare(added, other);
+        compare(other, added);
+      }
+      watched.put(id, added);
+    });
     Callbacks.whenComplete(end, (exit, failure) -> loop.execute(() -> watched.remove(id)));
   }
 
   private static void compare(Watched container, Watched other) {
     if (other.serviceNames.keySet().stream()
-        .anyMatch(
-            network ->
-                hasName(other.serviceNames, network, container.hostname)
-                    && networksAtRisk(container.serviceNames, container.hostname)
-                        .contains(network))) {
+        .anyMatch(network ->
+            hasName(other.serviceNames, network, container.hostname)
+                && networksAtRisk(container.serviceNames, container.hostname).contains(network))) {
       report(container);
     }
   }

@@ -119,13 +119,12 @@ public final class SessionLock {
 
   /** Deletes the file of a session that has nothing left on the engine. */
   public static void delete(String session) {
-    Closeables.quietly(
-        () -> {
-          Path path = find(session);
-          if (path != null) {
-            Files.delete(path);
-          }
-        });
+    Closeables.quietly(() -> {
+      Path path = find(session);
+      if (path != null) {
+        Files.delete(path);
+      }
+    });
   }
 
   /**

@@ -414,20 +414,18 @@ public final class HelperContainer implements PacketFaults.Namespace, AutoClosea
     var unused =
         tools
             .work()
-            .call(
-                () -> {
-                  try {
-                    InetSocketAddress destination =
-                        acceptor.destination(Ip.parse(callerAndPort[0]));
-                    tunnel.run(SocketChannel.open(destination), tools.work());
-                  } catch (IOException | RuntimeException refused) {
-                    LOG.debug("a connection to port {} is reset", callerAndPort[1], refused);
-                    tunnel.reset();
-                  } finally {
-                    forget(number);
-                  }
-                  return true;
-                });
+            .call(() -> {
+              try {
+                InetSocketAddress destination = acceptor.destination(Ip.parse(callerAndPort[0]));
+                tunnel.run(SocketChannel.open(destination), tools.work());
+              } catch (IOException | RuntimeException refused) {
+                LOG.debug("a connection to port {} is reset", callerAndPort[1], refused);
+                tunnel.reset();
+              } finally {
+                forget(number);
+              }
+              return true;
+            });
   }
 
   /**
@@ -486,10 +484,9 @@ public final class HelperContainer implements PacketFaults.Namespace, AutoClosea
       ask("resolved")
           .lines()
           .map(Ip::parse)
-          .filter(
-              address ->
-                  !address.toInetAddress().isLoopbackAddress()
-                      && !address.toInetAddress().isAnyLocalAddress())
+          .filter(address ->
+              !address.toInetAddress().isLoopbackAddress()
+                  && !address.toInetAddress().isAnyLocalAddress())
           .forEach(all::add);
     } catch (IOException failure) {
       if (!ended.isDone()) {

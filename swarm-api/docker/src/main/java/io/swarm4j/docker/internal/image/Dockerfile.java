@@ -141,12 +141,11 @@ record Dockerfile(String text) {
   private static String expand(String word, Map<String, String> values) {
     return VARIABLE
         .matcher(word)
-        .replaceAll(
-            variable -> {
-              String name = Objects.requireNonNullElse(variable.group(1), variable.group(2));
-              String value = values.getOrDefault(name, "");
-              return Matcher.quoteReplacement(
-                  value.isEmpty() ? Objects.requireNonNullElse(variable.group(3), "") : value);
-            });
+        .replaceAll(variable -> {
+          String name = Objects.requireNonNullElse(variable.group(1), variable.group(2));
+          String value = values.getOrDefault(name, "");
+          return Matcher.quoteReplacement(
+              value.isEmpty() ? Objects.requireNonNullElse(variable.group(3), "") : value);
+        });
   }
 }

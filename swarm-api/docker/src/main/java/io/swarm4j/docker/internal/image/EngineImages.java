@@ -227,13 +227,12 @@ public final class EngineImages {
     }
     InspectImageResponse found =
         sought(image)
-            .orElseThrow(
-                () ->
-                    failure(
-                        image,
-                        "the pull succeeded, but the container engine does not have the requested"
-                            + " image; the registry may have returned a different one",
-                        null));
+            .orElseThrow(() ->
+                failure(
+                    image,
+                    "the pull succeeded, but the container engine does not have the requested"
+                        + " image; the registry may have returned a different one",
+                    null));
     if (!hasAllowedName(task, image, found)) {
       throw notInRepository(image, "");
     } else if (!permits(task, image, found)) {
@@ -506,11 +505,10 @@ public final class EngineImages {
       try {
         Optional<Duration> exceeded;
         try (PullProgress running = command(image, platform, login).exec(pull)) {
-          cancel.accept(
-              () -> {
-                cancelled = true;
-                running.close();
-              });
+          cancel.accept(() -> {
+            cancelled = true;
+            running.close();
+          });
           exceeded = watch.await(running, () -> noteProgress(running));
         } catch (RuntimeException failure) {
           if (EngineFailures.isOutage(failure)) {

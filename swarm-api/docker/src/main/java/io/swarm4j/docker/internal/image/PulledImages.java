@@ -217,19 +217,18 @@ public final class PulledImages {
     if (hash.equals(merged.put(String.valueOf(source.getFileName()), hash))) {
       return;
     }
-    other.images.forEach(
-        (id, theirs) -> {
-          Image own = images.putIfAbsent(id, theirs);
-          if (own == null) {
-            theirs.removable &= ofSameEngine;
-            return;
-          }
-          own.unite(theirs);
-          if (ofSameEngine) {
-            own.removable &= theirs.removable;
-            own.lastPulled = Collections.min(List.of(own.lastPulled, theirs.lastPulled));
-          }
-        });
+    other.images.forEach((id, theirs) -> {
+      Image own = images.putIfAbsent(id, theirs);
+      if (own == null) {
+        theirs.removable &= ofSameEngine;
+        return;
+      }
+      own.unite(theirs);
+      if (ofSameEngine) {
+        own.removable &= theirs.removable;
+        own.lastPulled = Collections.min(List.of(own.lastPulled, theirs.lastPulled));
+      }
+    });
     pulls.addAll(other.pulls);
     save();
   }
@@ -373,13 +372,12 @@ public final class PulledImages {
       }
     }
     // The engine also stamps an image from which the pull has taken the tag.
-    images.forEach(
-        (eachId, each) -> {
-          if ((eachId.equals(id) || each.references.contains(pull.reference))
-              && at.isAfter(each.lastPulled)) {
-            each.lastPulled = at;
-          }
-        });
+    images.forEach((eachId, each) -> {
+      if ((eachId.equals(id) || each.references.contains(pull.reference))
+          && at.isAfter(each.lastPulled)) {
+        each.lastPulled = at;
+      }
+    });
     pulls.remove(pull);
     save();
   }
@@ -396,12 +394,11 @@ public final class PulledImages {
     if (!mayHaveBrought || !pull.hasLogin) {
       pulls.remove(pull);
     } else if (pulls.contains(pull)) {
-      pulls.removeIf(
-          other ->
-              !other.equals(pull)
-                  && other.expires != null
-                  && other.reference.equals(pull.reference)
-                  && Objects.equals(other.formerId, pull.formerId));
+      pulls.removeIf(other ->
+          !other.equals(pull)
+              && other.expires != null
+              && other.reference.equals(pull.reference)
+              && Objects.equals(other.formerId, pull.formerId));
     }
     save();
   }
@@ -469,19 +466,15 @@ public final class PulledImages {
 
   private void pulledByOperator(ImageStore.Event event) {
     if (pulls.stream()
-        .anyMatch(
-            own ->
-                own.running
-                    && own.reference.equals(event.name())
-                    && !event.at().isBefore(own.begun))) {
+        .anyMatch(own ->
+            own.running && own.reference.equals(event.name()) && !event.at().isBefore(own.begun))) {
       return;
     }
-    images.forEach(
-        (id, image) -> {
-          if (image.references.contains(event.name()) && event.at().isAfter(image.lastPulled)) {
-            keep(id);
-          }
-        });
+    images.forEach((id, image) -> {
+      if (image.references.contains(event.name()) && event.at().isAfter(image.lastPulled)) {
+        keep(id);
+      }
+    });
   }
 
   /**
@@ -525,12 +518,11 @@ public final class PulledImages {
       return false;
     }
     if (pulls.stream()
-        .noneMatch(
-            pull ->
-                pull.running
-                    && !found.lastNamed().isBefore(pull.begun)
-                    && (found.names().contains(pull.reference)
-                        || image.references.contains(pull.reference)))) {
+        .noneMatch(pull ->
+            pull.running
+                && !found.lastNamed().isBefore(pull.begun)
+                && (found.names().contains(pull.reference)
+                    || image.references.contains(pull.reference)))) {
       keep(found.id());
       save();
     }
@@ -554,12 +546,11 @@ public final class PulledImages {
    * of the tag.
    */
   synchronized void used(ImageUse use, String id, Instant now) {
-    images.forEach(
-        (otherId, other) -> {
-          if (!otherId.equals(id) && other.uses.remove(use)) {
-            other.uses.add(new ImageUse(use.scope(), otherId));
-          }
-        });
+    images.forEach((otherId, other) -> {
+      if (!otherId.equals(id) && other.uses.remove(use)) {
+        other.uses.add(new ImageUse(use.scope(), otherId));
+      }
+    });
     Image image = images.get(id);
     if (image != null) {
       image.uses.add(use);
@@ -584,27 +575,26 @@ public final class PulledImages {
    */
   synchronized List<Spare> judge(Report report, Instant now) {
     List<Spare> found = new ArrayList<>();
-    images.forEach(
-        (id, image) -> {
-          List<ImageUse> inSpecs =
-              image.uses.stream()
-                  .filter(use -> !report.unneeded().contains(use))
-                  .filter(use -> !report.abandoned().contains(use))
-                  .toList();
-          image.unneededSince =
-              image.removable && inSpecs.isEmpty()
-                  ? Objects.requireNonNullElse(image.unneededSince, now)
-                  : null;
-          if (image.removable && report.superseded().containsAll(inSpecs)) {
-            found.add(
-                new Spare(
-                    id,
-                    Set.copyOf(image.references),
-                    image.unneededSince,
-                    image.lastUsed,
-                    report.abandoned().containsAll(image.uses)));
-          }
-        });
+    images.forEach((id, image) -> {
+      List<ImageUse> inSpecs =
+          image.uses.stream()
+              .filter(use -> !report.unneeded().contains(use))
+              .filter(use -> !report.abandoned().contains(use))
+              .toList();
+      image.unneededSince =
+          image.removable && inSpecs.isEmpty()
+              ? Objects.requireNonNullElse(image.unneededSince, now)
+              : null;
+      if (image.removable && report.superseded().containsAll(inSpecs)) {
+        found.add(
+            new Spare(
+                id,
+                Set.copyOf(image.references),
+                image.unneededSince,
+                image.lastUsed,
+                report.abandoned().containsAll(image.uses)));
+      }
+    });
     save();
     found.sort(
         Comparator.comparing((Spare image) -> image.unneededSince() == null)
@@ -671,28 +661,26 @@ public final class PulledImages {
   private ObjectNode write() {
     ObjectNode root = JSON.createObjectNode().put("format", FORMAT);
     ArrayNode imageList = root.putArray("images");
-    images.forEach(
-        (id, image) -> {
-          ObjectNode node =
-              imageList
-                  .addObject()
-                  .put("id", id)
-                  .put("public", image.isPublic)
-                  .put("removable", image.removable)
-                  .put("doubtful", image.doubtful)
-                  .put("lastUsed", image.lastUsed.toString())
-                  .put("lastPulled", image.lastPulled.toString());
-          node.put("unneededSince", Objects.toString(image.unneededSince, ""));
-          image.references.forEach(node.putArray("references")::add);
-          image.permittedScopes.forEach(node.putArray("permittedScopes")::add);
-          ArrayNode useList = node.putArray("uses");
-          image.uses.forEach(
-              use ->
-                  useList
-                      .addObject()
-                      .put("scope", Objects.toString(use.scope(), ""))
-                      .put("image", use.image()));
-        });
+    images.forEach((id, image) -> {
+      ObjectNode node =
+          imageList
+              .addObject()
+              .put("id", id)
+              .put("public", image.isPublic)
+              .put("removable", image.removable)
+              .put("doubtful", image.doubtful)
+              .put("lastUsed", image.lastUsed.toString())
+              .put("lastPulled", image.lastPulled.toString());
+      node.put("unneededSince", Objects.toString(image.unneededSince, ""));
+      image.references.forEach(node.putArray("references")::add);
+      image.permittedScopes.forEach(node.putArray("permittedScopes")::add);
+      ArrayNode useList = node.putArray("uses");
+      image.uses.forEach(use ->
+          useList
+              .addObject()
+              .put("scope", Objects.toString(use.scope(), ""))
+              .put("image", use.image()));
+    });
     ArrayNode pullList = root.putArray("pulls");
     for (Pull pull : pulls) {
       if (pull.hasLogin) {

@@ -119,13 +119,12 @@ final class AwaitedTasks {
                 .filter(node -> isAwaited(node) && !node.id().equals(self))
                 .toList();
     awaited.forEach(node -> view.tasksOn(node.id()).forEach(task -> probed.add(task.id())));
-    targets.forEach(
-        (id, target) -> {
-          target.roundsAfterReturn = probed.contains(id) ? 0 : target.roundsAfterReturn + 1;
-          if (target.misses >= MISSES && target.roundsAfterReturn <= ROUNDS_AFTER_RETURN) {
-            probed.add(id);
-          }
-        });
+    targets.forEach((id, target) -> {
+      target.roundsAfterReturn = probed.contains(id) ? 0 : target.roundsAfterReturn + 1;
+      if (target.misses >= MISSES && target.roundsAfterReturn <= ROUNDS_AFTER_RETURN) {
+        probed.add(id);
+      }
+    });
     probed.removeIf(id -> !send(view, view.task(id)));
     targets.keySet().retainAll(probed);
     report(view);
@@ -184,15 +183,14 @@ final class AwaitedTasks {
     silent.stream()
         .map(id -> name(view, id))
         .sorted()
-        .forEach(
-            name ->
-                found.add(
-                    new Difference(
-                        name,
-                        "reachable",
-                        "the task does not answer while the leader waits for its node, so it gets"
-                            + " connections only if its service has no other task",
-                        "start that node, or wait until the leader replaces the task")));
+        .forEach(name ->
+            found.add(
+                new Difference(
+                    name,
+                    "reachable",
+                    "the task does not answer while the leader waits for its node, so it gets"
+                        + " connections only if its service has no other task",
+                    "start that node, or wait until the leader replaces the task")));
     return found;
   }
 

@@ -322,12 +322,9 @@ final class DataPathProbes {
         Duration limit = size == needed ? FULL_SIZE_LIMIT : REPEAT.multipliedBy(2);
         Optional<Integer> smaller = SMALLER_SIZES.stream().filter(each -> each < size).findFirst();
         if (!silent.isEmpty() && loop.now().isBefore(began.plus(limit))) {
-          silent.forEach(
-              peer ->
-                  send(
-                      peer,
-                      REQUEST,
-                      size - IP_AND_UDP_HEADERS - Underlay.extraHeader(peer.address())));
+          silent.forEach(peer ->
+              send(
+                  peer, REQUEST, size - IP_AND_UDP_HEADERS - Underlay.extraHeader(peer.address())));
           loop.schedule(REPEAT, () -> ask(silent, size, began));
         } else if (!silent.isEmpty() && smaller.isPresent()) {
           ask(silent, smaller.get(), loop.now());

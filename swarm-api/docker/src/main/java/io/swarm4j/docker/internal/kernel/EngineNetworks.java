@@ -70,10 +70,9 @@ public final class EngineNetworks {
   Set<String> networksWithoutContainers() {
     Set<String> names = new TreeSet<>();
     engine.calls().listNetworksCmd().exec().stream()
-        .filter(
-            each ->
-                Macvlan.isEngineNetwork(each.getName())
-                    || (each.getLabels() != null && "network".equals(each.getLabels().get(LABEL))))
+        .filter(each ->
+            Macvlan.isEngineNetwork(each.getName())
+                || (each.getLabels() != null && "network".equals(each.getLabels().get(LABEL))))
         .forEach(each -> names.add(each.getName()));
     if (!names.isEmpty()) {
       for (Container each : engine.calls().listContainersCmd().withShowAll(true).exec()) {

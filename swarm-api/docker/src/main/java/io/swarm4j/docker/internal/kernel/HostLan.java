@@ -103,23 +103,20 @@ final class HostLan {
     }
     List<Plugin> plugins = new ArrayList<>(description.plugins());
     plugins.addAll(interfaces);
-    configs.forEach(
-        (name, parent) -> {
-          if (Macvlan.provides(interfaces, Macvlan.parentPlugin(parent))) {
-            plugins.add(Macvlan.configPlugin(name));
-          }
-        });
+    configs.forEach((name, parent) -> {
+      if (Macvlan.provides(interfaces, Macvlan.parentPlugin(parent))) {
+        plugins.add(Macvlan.configPlugin(name));
+      }
+    });
     List<String> lacks =
         states.get().networks().stream()
-            .filter(
-                network ->
-                    network.onLan() && !Macvlan.provides(plugins, Macvlan.access(network.spec())))
-            .map(
-                network ->
-                    "this node gets no tasks of the macvlan network "
-                        + network.name()
-                        + ", because it lacks "
-                        + Macvlan.describe(Macvlan.access(network.spec())))
+            .filter(network ->
+                network.onLan() && !Macvlan.provides(plugins, Macvlan.access(network.spec())))
+            .map(network ->
+                "this node gets no tasks of the macvlan network "
+                    + network.name()
+                    + ", because it lacks "
+                    + Macvlan.describe(Macvlan.access(network.spec())))
             .toList();
     lacks.stream().filter(each -> !logged.contains(each)).forEach(LOG::warn);
     logged = lacks;

@@ -135,18 +135,17 @@ final class HostWatch implements AutoCloseable {
     }
     return plane
         .restoreIfFlushed()
-        .whenComplete(
-            (restored, failure) -> {
-              if (failure != null) {
-                LOG.debug(
-                    "the check of the host's firewall and routing rules failed and will be retried",
-                    failure);
-              } else if (restored) {
-                LOG.info(
-                    "the swarm's firewall and routing rules on the host had been changed or"
-                        + " removed, and were restored");
-              }
-            });
+        .whenComplete((restored, failure) -> {
+          if (failure != null) {
+            LOG.debug(
+                "the check of the host's firewall and routing rules failed and will be retried",
+                failure);
+          } else if (restored) {
+            LOG.info(
+                "the swarm's firewall and routing rules on the host had been changed or"
+                    + " removed, and were restored");
+          }
+        });
   }
 
   private CompletionStage<?> readRoutes() {

@@ -31,17 +31,16 @@ final class Ipv6Notices {
       for (PortSpec port : ports) {
         port.bind().stream()
             .filter(bind -> bind.contains(":"))
-            .map(
-                bind ->
-                    new Notice(
-                        Notice.Kind.PORT_CLOSED_ON_IPV6,
-                        "service " + service.qualifiedName(),
-                        "port "
-                            + port.published()
-                            + " is closed on "
-                            + bind
-                            + ", because the kernel's data plane opens no port that is bound to an IPv6 address",
-                        "bind the port to an IPv4 address, or remove its addresses and set mesh-ipv6"))
+            .map(bind ->
+                new Notice(
+                    Notice.Kind.PORT_CLOSED_ON_IPV6,
+                    "service " + service.qualifiedName(),
+                    "port "
+                        + port.published()
+                        + " is closed on "
+                        + bind
+                        + ", because the kernel's data plane opens no port that is bound to an IPv6 address",
+                    "bind the port to an IPv4 address, or remove its addresses and set mesh-ipv6"))
             .forEach(notices::add);
       }
     }
@@ -54,16 +53,14 @@ final class Ipv6Notices {
    */
   static List<Notice> ofTenantNetworks(View view) {
     return view.networks().stream()
-        .filter(
-            network ->
-                !network.scope().isEmpty() && network.spec().ipv6() && !network.spec().internal())
-        .map(
-            network ->
-                new Notice(
-                    Notice.Kind.FIREWALL_ONLY_FOR_IPV4,
-                    "network " + network.scope() + "/" + network.name(),
-                    "its tasks can reach your private network over IPv6, because this node's firewall restricts only their IPv4 traffic",
-                    "add the rule for IPv6 from docs/securing-tenants.md"))
+        .filter(network ->
+            !network.scope().isEmpty() && network.spec().ipv6() && !network.spec().internal())
+        .map(network ->
+            new Notice(
+                Notice.Kind.FIREWALL_ONLY_FOR_IPV4,
+                "network " + network.scope() + "/" + network.name(),
+                "its tasks can reach your private network over IPv6, because this node's firewall restricts only their IPv4 traffic",
+                "add the rule for IPv6 from docs/securing-tenants.md"))
         .toList();
   }
 }

@@ -177,12 +177,11 @@ final class Ipv6Ports implements AutoCloseable {
   private synchronized void logFailures(Applied applied) {
     applied.bindFailures().stream()
         .filter(failure -> !unbound.contains(failure.address()))
-        .forEach(
-            failure ->
-                LOG.warn(
-                    "A published port is not open at {}: {}",
-                    AddressTexts.of(failure.address()),
-                    failure.cause().getMessage()));
+        .forEach(failure ->
+            LOG.warn(
+                "A published port is not open at {}: {}",
+                AddressTexts.of(failure.address()),
+                failure.cause().getMessage()));
     unbound = applied.bindFailures().stream().map(BindFailure::address).toList();
   }
 

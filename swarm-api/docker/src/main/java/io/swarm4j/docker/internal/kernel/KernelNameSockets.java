@@ -59,10 +59,9 @@ final class KernelNameSockets implements AutoCloseable {
 
   private static Map<InetSocketAddress, List<NetworkId>> sockets(Map<NetworkId, Ip> own) {
     Map<InetSocketAddress, List<NetworkId>> sockets = new LinkedHashMap<>();
-    own.forEach(
-        (network, address) ->
-            sockets.put(
-                new InetSocketAddress(address.toInetAddress(), ResolvConf.PORT), List.of(network)));
+    own.forEach((network, address) ->
+        sockets.put(
+            new InetSocketAddress(address.toInetAddress(), ResolvConf.PORT), List.of(network)));
     return sockets;
   }
 

@@ -180,12 +180,11 @@ public final class KernelNetworking implements ContainerNetworking {
             .map(Attachment::address)
             .filter(Ip::isV4)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    EngineFailures.startFailed(
-                        "the task has no IPv4 address on the macvlan network "
-                            + network.name()
-                            + "; give that network an IPv4 subnet"));
+            .orElseThrow(() ->
+                EngineFailures.startFailed(
+                    "the task has no IPv4 address on the macvlan network "
+                        + network.name()
+                        + "; give that network an IPv4 subnet"));
     // The MAC address moves with the IP address, so that the neighbors' ARP caches stay valid.
     return new NetworkEndpoint(
         name,
@@ -344,11 +343,9 @@ public final class KernelNetworking implements ContainerNetworking {
         .filter(device -> device.getName().startsWith("s4jb"))
         .flatMap(bridge -> bridge.getInterfaceAddresses().stream())
         .filter(own -> own.getAddress() instanceof Inet4Address)
-        .filter(
-            own ->
-                new Subnet(
-                        Ip.parse(own.getAddress().getHostAddress()), own.getNetworkPrefixLength())
-                    .contains(container))
+        .filter(own ->
+            new Subnet(Ip.parse(own.getAddress().getHostAddress()), own.getNetworkPrefixLength())
+                .contains(container))
         .map(InterfaceAddress::getAddress)
         .findFirst()
         .orElse(null);

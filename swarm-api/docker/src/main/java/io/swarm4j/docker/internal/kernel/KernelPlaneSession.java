@@ -275,20 +275,19 @@ public final class KernelPlaneSession {
   private void renewIpsecAssociations() {
     plane
         .renewWornAssociations()
-        .whenComplete(
-            (renewed, failure) -> {
-              if (failure != null) {
-                LOG.warn(
-                    "the packet counters of the encrypted overlay networks could not be checked",
-                    failure);
-              } else if (renewed > 0) {
-                LOG.info(
-                    "{} IPsec security associations were renewed because they had sent 2^31"
-                        + " packets",
-                    renewed);
-              }
-              loop.schedule(WEAR_CHECK, this::renewIpsecAssociations);
-            });
+        .whenComplete((renewed, failure) -> {
+          if (failure != null) {
+            LOG.warn(
+                "the packet counters of the encrypted overlay networks could not be checked",
+                failure);
+          } else if (renewed > 0) {
+            LOG.info(
+                "{} IPsec security associations were renewed because they had sent 2^31"
+                    + " packets",
+                renewed);
+          }
+          loop.schedule(WEAR_CHECK, this::renewIpsecAssociations);
+        });
   }
 
   private void follow(
@@ -308,18 +307,15 @@ public final class KernelPlaneSession {
                 holders.apply(commit.changes());
                 kernel.changed(commit, changes);
                 if (commit.changes().stream()
-                    .anyMatch(
-                        change ->
-                            change.after() instanceof Node other
-                                && AwaitedTasks.isAwaited(other))) {
+                    .anyMatch(change ->
+                        change.after() instanceof Node other && AwaitedTasks.isAwaited(other))) {
                   awaited().wake();
                 }
                 if (commit.changes().stream()
-                    .anyMatch(
-                        change ->
-                            change.latest() instanceof Service
-                                || (change.latest() instanceof Task task
-                                    && id.equals(task.nodeId())))) {
+                    .anyMatch(change ->
+                        change.latest() instanceof Service
+                            || (change.latest() instanceof Task task
+                                && id.equals(task.nodeId())))) {
                   relayIpv6(id, made, commit.after());
                 }
               }
@@ -343,12 +339,11 @@ public final class KernelPlaneSession {
       Callbacks.thenRun(
           made.inForce(state.revision()),
           () ->
-              loop.execute(
-                  () -> {
-                    if (ports.equals(relayed)) {
-                      ipv6Ports.follow(ports);
-                    }
-                  }));
+              loop.execute(() -> {
+                if (ports.equals(relayed)) {
+                  ipv6Ports.follow(ports);
+                }
+              }));
     }
   }
 
@@ -366,20 +361,19 @@ public final class KernelPlaneSession {
    */
   public CompletionStage<List<Difference>> diagnose(boolean repair) {
     return node.thenCompose(made -> diagnose(made, repair))
-        .thenApply(
-            kernel -> {
-              List<Difference> found = new ArrayList<>(kernel);
-              found.addAll(names().differences());
-              found.addAll(awaited().differences());
-              for (PortProblem problem : portProblems()) {
-                found.add(
-                    new Difference(
-                        "port " + problem.address().getPort() + " of service " + problem.service(),
-                        "open",
-                        problem.cause()));
-              }
-              return found;
-            });
+        .thenApply(kernel -> {
+          List<Difference> found = new ArrayList<>(kernel);
+          found.addAll(names().differences());
+          found.addAll(awaited().differences());
+          for (PortProblem problem : portProblems()) {
+            found.add(
+                new Difference(
+                    "port " + problem.address().getPort() + " of service " + problem.service(),
+                    "open",
+                    problem.cause()));
+          }
+          return found;
+        });
   }
 
   /** Returns the notices about IPv6 and about the operator's firewall. */
@@ -392,12 +386,11 @@ public final class KernelPlaneSession {
     View view = states.get();
     return tools
         .work()
-        .call(
-            () ->
-                Stream.concat(
-                        Ipv6Notices.ofPorts(view).stream(),
-                        OperatorRules.notices(namespace, view, own).stream())
-                    .toList());
+        .call(() ->
+            Stream.concat(
+                    Ipv6Notices.ofPorts(view).stream(),
+                    OperatorRules.notices(namespace, view, own).stream())
+                .toList());
   }
 
   /**
@@ -419,16 +412,14 @@ public final class KernelPlaneSession {
         });
     return made.diagnose(repair)
         .applyToEither(hindered, found -> found)
-        .thenCompose(
-            kernel ->
-                probes()
-                    .check()
-                    .thenCompose(
-                        paths ->
-                            paths.isEmpty() && !hindered.isDone()
-                                ? narrowPaths(made)
-                                : CompletableFuture.completedFuture(paths))
-                    .thenApply(paths -> Stream.concat(kernel.stream(), paths.stream()).toList()));
+        .thenCompose(kernel ->
+            probes()
+                .check()
+                .thenCompose(paths ->
+                    paths.isEmpty() && !hindered.isDone()
+                        ? narrowPaths(made)
+                        : CompletableFuture.completedFuture(paths))
+                .thenApply(paths -> Stream.concat(kernel.stream(), paths.stream()).toList()));
   }
 
   /**
@@ -438,11 +429,9 @@ public final class KernelPlaneSession {
    */
   private CompletionStage<List<Difference>> narrowPaths(KernelNode made) {
     return made.mtu()
-        .thenCompose(
-            overlayMtu ->
-                probes()
-                    .checkPacketSize(
-                        overlayMtu + VXLAN_OVERHEAD + Underlay.extraHeader(path.local())))
+        .thenCompose(overlayMtu ->
+            probes()
+                .checkPacketSize(overlayMtu + VXLAN_OVERHEAD + Underlay.extraHeader(path.local())))
         .exceptionally(noInterface -> List.of());
   }
 

@@ -306,9 +306,8 @@ final class EngineSession implements AutoCloseable {
   private boolean removeAll(String path, String label, String key, Consumer<String> removal) {
     List<CompletableFuture<Boolean>> removals =
         engine.list(path, "label", label).stream()
-            .map(
-                each ->
-                    tools.work().call(() -> attempt(() -> removal.accept(each.path(key).asText()))))
+            .map(each ->
+                tools.work().call(() -> attempt(() -> removal.accept(each.path(key).asText()))))
             .toList();
     return removals.stream().map(CompletableFuture::join).reduce(true, Boolean::logicalAnd);
   }

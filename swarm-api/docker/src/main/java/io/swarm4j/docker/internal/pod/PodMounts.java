@@ -160,9 +160,8 @@ final class PodMounts {
     if (!inAnchor.isEmpty()) {
       copy(inAnchor, session.anchor().id(), EngineSession.FILES);
       String folder = session.filesOnHost();
-      inAnchor.forEach(
-          (name, file) ->
-              mounts.add(Mount.bind(folder + "/" + name, file.path()).withReadOnly(true)));
+      inAnchor.forEach((name, file) ->
+          mounts.add(Mount.bind(folder + "/" + name, file.path()).withReadOnly(true)));
     }
   }
 

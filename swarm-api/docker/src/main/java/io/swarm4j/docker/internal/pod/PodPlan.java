@@ -128,9 +128,8 @@ record PodPlan(TaskContext task, EngineOptions settings) {
     String service = task.service().name();
     return Optional.ofNullable(task.service().labels().get(Stack.NAMESPACE_LABEL))
         .filter(stack -> service.startsWith(stack + "_"))
-        .map(
-            stack ->
-                stack + "-" + service.substring(stack.length() + 1) + "-" + task.task().slot());
+        .map(stack ->
+            stack + "-" + service.substring(stack.length() + 1) + "-" + task.task().slot());
   }
 
   /** Returns the names that Docker, Podman and {@code extra_hosts} give to the user's machine. */
@@ -182,13 +181,12 @@ record PodPlan(TaskContext task, EngineOptions settings) {
     return "container:"
         + session
             .runningContainer(service)
-            .orElseThrow(
-                () ->
-                    EngineFailures.startFailed(
-                        key
-                            + " names the service "
-                            + service
-                            + ", which has no running container; name a service that keeps running"));
+            .orElseThrow(() ->
+                EngineFailures.startFailed(
+                    key
+                        + " names the service "
+                        + service
+                        + ", which has no running container; name a service that keeps running"));
   }
 
   private void applySettings(HostConfig config, EngineSession session) {

@@ -202,12 +202,11 @@ public final class PodRuntimes implements ContainerRuntimes {
     Callbacks.whenComplete(
         own.tools()
             .work()
-            .call(
-                () -> {
-                  own.fronts().refresh();
-                  own.pods().retireAbandoned(own.views().get());
-                  return true;
-                }),
+            .call(() -> {
+              own.fronts().refresh();
+              own.pods().retireAbandoned(own.views().get());
+              return true;
+            }),
         (done, failure) -> {
           if (failure != null && !own.pods().isClosing()) {
             LOG.warn("containers may be unable to reach the programs of the swarm", failure);

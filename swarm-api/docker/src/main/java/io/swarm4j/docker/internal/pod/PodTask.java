@@ -262,9 +262,8 @@ final class PodTask extends EngineTask {
       parts
           .erasure()
           .arrive(task(), own.mounts().erasable())
-          .handle(
-              (done, failure) ->
-                  failure == null ? erased.complete(null) : erased.completeExceptionally(failure))
+          .handle((done, failure) ->
+              failure == null ? erased.complete(null) : erased.completeExceptionally(failure))
           .join();
     }
     erased.complete(null);
@@ -347,11 +346,10 @@ final class PodTask extends EngineTask {
   @Override
   public CompletionStage<Void> signal(String name) {
     CompletionStage<Void> sent =
-        whileRunning(
-            () -> {
-              send("SIG" + name);
-              return null;
-            });
+        whileRunning(() -> {
+          send("SIG" + name);
+          return null;
+        });
     // The loss of a disk is in force, or fails, when the volumes have been erased.
     return erasesDisk && name.equals("KILL") ? sent.thenCompose(done -> erased) : sent;
   }
@@ -359,15 +357,14 @@ final class PodTask extends EngineTask {
   @Override
   protected CompletionStage<Void> doRemove() {
     isDeleted = true;
-    return onWorker(
-        () -> {
-          Pod own = pod;
-          if (own != null) {
-            own.forget(this);
-            parts.pods().removeIfUnneeded(own);
-          }
-          removed.accept(this);
-        });
+    return onWorker(() -> {
+      Pod own = pod;
+      if (own != null) {
+        own.forget(this);
+        parts.pods().removeIfUnneeded(own);
+      }
+      removed.accept(this);
+    });
   }
 
   // --- Health and ports ---
@@ -463,14 +460,13 @@ final class PodTask extends EngineTask {
 
   @Override
   public CompletionStage<Interaction> connect(int port, ExecStreams streams) {
-    return whileRunning(
-        () -> {
-          PodPorts known = ports;
-          if (known == null || !known.scan().toCompletableFuture().get().contains(port)) {
-            throw new ConnectException("Connection refused");
-          }
-          return TaskConnection.open(null, known.reach(port), streams, tools.work());
-        });
+    return whileRunning(() -> {
+      PodPorts known = ports;
+      if (known == null || !known.scan().toCompletableFuture().get().contains(port)) {
+        throw new ConnectException("Connection refused");
+      }
+      return TaskConnection.open(null, known.reach(port), streams, tools.work());
+    });
   }
 
   // --- Logs and usage ---

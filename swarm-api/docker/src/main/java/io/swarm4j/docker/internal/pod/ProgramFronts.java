@@ -131,12 +131,10 @@ final class ProgramFronts implements AutoCloseable {
             program.name());
       }
       Map<String, ContainerNetwork> endpoints = new LinkedHashMap<>();
-      names.forEach(
-          (network, aliases) ->
-              endpoints.put(
-                  session.network(network),
-                  new ContainerNetwork()
-                      .withAliases(NamedNetworks.alsoQualified(aliases, network))));
+      names.forEach((network, aliases) ->
+          endpoints.put(
+              session.network(network),
+              new ContainerNetwork().withAliases(NamedNetworks.alsoQualified(aliases, network))));
       front = new Front(session.start(session.helper(program.name()), endpoints), names);
       fronts.put(program.id(), front);
       session.losses().watch(front.helper(), program.name(), Set::of);

@@ -121,11 +121,10 @@ public final class Adoption {
             .toArray(CompletableFuture[]::new);
     return CompletableFuture.allOf(all)
         .thenCompose(tried -> tools.work().call(this::cleanUp))
-        .thenApply(
-            clean ->
-                Stream.<io.swarm4j.agent.Container>concat(
-                        adopted.values().stream(), guests.values().stream())
-                    .toList());
+        .thenApply(clean ->
+            Stream.<io.swarm4j.agent.Container>concat(
+                    adopted.values().stream(), guests.values().stream())
+                .toList());
   }
 
   private boolean adopt(TaskId task, String id) {

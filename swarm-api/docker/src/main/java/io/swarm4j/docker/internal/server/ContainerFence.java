@@ -87,13 +87,12 @@ record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required, 
     var unused =
         tools
             .work()
-            .call(
-                () -> {
-                  guard.finish();
-                  killAll(processes(container));
-                  ended.run();
-                  return true;
-                });
+            .call(() -> {
+              guard.finish();
+              killAll(processes(container));
+              ended.run();
+              return true;
+            });
   }
 
   /** Ends the guards of a container that has been removed. */
@@ -131,9 +130,8 @@ record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required, 
     }
     try {
       return found.getMounts().stream()
-          .filter(
-              mount ->
-                  mount.getName() != null && !mount.getName().isEmpty() && isLocal(mount.getName()))
+          .filter(mount ->
+              mount.getName() != null && !mount.getName().isEmpty() && isLocal(mount.getName()))
           .map(mount -> Objects.requireNonNull(mount.getDestination()).getPath())
           .sorted()
           .toList();

@@ -170,10 +170,9 @@ final class ContainerGuard {
     }
     if (!note.isRestarted(found)) {
       note.lostNetwork(found)
-          .ifPresent(
-              network ->
-                  defect.complete(
-                      "the container was disconnected from network " + network + " at the engine"));
+          .ifPresent(network ->
+              defect.complete(
+                  "the container was disconnected from network " + network + " at the engine"));
     } else if (lifecycle.hasEnded()) {
       // It gets no grace period, because its successor may already use the same volumes.
       repair(

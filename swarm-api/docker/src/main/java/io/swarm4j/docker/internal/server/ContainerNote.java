@@ -46,12 +46,10 @@ record ContainerNote(
     Map<String, String> endpoints = new TreeMap<>();
     Objects.requireNonNullElse(
             found.getNetworkSettings().getNetworks(), Map.<String, ContainerNetwork>of())
-        .forEach(
-            (network, endpoint) -> {
-              String address = Objects.requireNonNullElse(endpoint.getIpAddress(), "");
-              endpoints.put(
-                  network, address.isEmpty() ? "" : address + "/" + endpoint.getEndpointId());
-            });
+        .forEach((network, endpoint) -> {
+          String address = Objects.requireNonNullElse(endpoint.getIpAddress(), "");
+          endpoints.put(network, address.isEmpty() ? "" : address + "/" + endpoint.getEndpointId());
+        });
     return endpoints;
   }
 

@@ -55,10 +55,9 @@ final class CopiedFiles {
       List<Mount> around = file.onChange().reachesRunningTasks() ? spec.mounts() : mounts;
       if (spec.readOnly()
           || Stream.concat(ENGINE_MOUNTS.stream(), around.stream().map(Mount::target))
-              .anyMatch(
-                  mount ->
-                      isBelow(file.path(), mount)
-                          || isBelow(withoutLink(file.path()), withoutLink(mount)))) {
+              .anyMatch(mount ->
+                  isBelow(file.path(), mount)
+                      || isBelow(withoutLink(file.path()), withoutLink(mount)))) {
         inVolume.put(Integer.toString(inVolume.size()), file);
       } else {
         direct.put(file.path(), file);
@@ -83,12 +82,11 @@ final class CopiedFiles {
     return inVolume.values().stream()
         .filter(file -> file.onChange().reachesRunningTasks())
         .findFirst()
-        .map(
-            file ->
-                "a copy of "
-                    + file.path()
-                    + " in a read-only container or inside a mount could not follow its change policy "
-                    + file.onChange())
+        .map(file ->
+            "a copy of "
+                + file.path()
+                + " in a read-only container or inside a mount could not follow its change policy "
+                + file.onChange())
         .orElse("");
   }
 
@@ -138,9 +136,8 @@ final class CopiedFiles {
               .findFirst()
               .orElseThrow();
       List<Mount> mounts = new ArrayList<>();
-      inVolume.forEach(
-          (copy, file) ->
-              mounts.add(Mount.bind(folder + "/" + copy, file.path()).withReadOnly(true)));
+      inVolume.forEach((copy, file) ->
+          mounts.add(Mount.bind(folder + "/" + copy, file.path()).withReadOnly(true)));
       return create.apply(mounts, List.of(new VolumesFrom(filler)));
     } finally {
       containers.remove(filler); // The engine keeps a volume that another container has.

@@ -37,19 +37,18 @@ public record DeploymentEngine(ManagedContainers managed) implements Application
     DeployedImages images = new DeployedImages(tools().engine(), tools().images(), tools().loop());
     return tools()
         .work()
-        .call(
-            () -> {
-              try {
-                return images.obtain(service, source, secrets);
-              } catch (RuntimeException failure) {
-                if (!EngineFailures.isOutage(failure)) {
-                  throw failure;
-                }
-                return service.name()
-                    + ": its image was neither pulled nor built, because the container engine does"
-                    + " not answer; deploy again when it does";
-              }
-            });
+        .call(() -> {
+          try {
+            return images.obtain(service, source, secrets);
+          } catch (RuntimeException failure) {
+            if (!EngineFailures.isOutage(failure)) {
+              throw failure;
+            }
+            return service.name()
+                + ": its image was neither pulled nor built, because the container engine does"
+                + " not answer; deploy again when it does";
+          }
+        });
   }
 
   @Override

@@ -383,11 +383,10 @@ final class DockerContainer extends EngineTask
       return Optional.empty();
     }
     return registry.byId().values().stream()
-        .filter(
-            other ->
-                other.adopted != null
-                    && other.resumed == null
-                    && kernel.isBlockedBy(task, endpoints(other.adopted)))
+        .filter(other ->
+            other.adopted != null
+                && other.resumed == null
+                && kernel.isBlockedBy(task, endpoints(other.adopted)))
         .map(DockerContainer::task)
         .findFirst();
   }
@@ -520,11 +519,10 @@ final class DockerContainer extends EngineTask
     try {
       server
           .retrying()
-          .get(
-              () -> {
-                routes.started(requireContext(), found);
-                return true;
-              });
+          .get(() -> {
+            routes.started(requireContext(), found);
+            return true;
+          });
     } catch (RuntimeException failure) {
       forceToEnd(); // The agent never stops a task whose start has failed.
       throw failure;
@@ -725,14 +723,13 @@ final class DockerContainer extends EngineTask
       endRecorded = true;
       tools
           .work()
-          .execute(
-              () -> {
-                synchronized (witness) {
-                  if (lifecycle.hasEnded() && guard.isStopping()) {
-                    server.files().delete(task());
-                  }
-                }
-              });
+          .execute(() -> {
+            synchronized (witness) {
+              if (lifecycle.hasEnded() && guard.isStopping()) {
+                server.files().delete(task());
+              }
+            }
+          });
     }
   }
 
@@ -752,13 +749,12 @@ final class DockerContainer extends EngineTask
               return true;
             },
             () -> !lifecycle.hasEnded())
-        .whenComplete(
-            (sent, failure) -> {
-              if (failure != null) {
-                LOG.debug("task={} could not be sent {}", name, signal, failure);
-                poll();
-              }
-            });
+        .whenComplete((sent, failure) -> {
+          if (failure != null) {
+            LOG.debug("task={} could not be sent {}", name, signal, failure);
+            poll();
+          }
+        });
   }
 
   @Override
@@ -775,15 +771,14 @@ final class DockerContainer extends EngineTask
   @Override
   protected CompletionStage<Void> doRemove() {
     return onEngine()
-        .thenCompose(
-            found ->
-                found.isPresent() && !(endRecorded && registry.keepsEnded())
-                    ? server
-                        .removals()
-                        .remove(found.get(), task(), containerName())
-                        .gone()
-                        .thenCompose(gone -> onWorker(() -> fence.removed(found.get())))
-                    : CompletableFuture.completedFuture(null))
+        .thenCompose(found ->
+            found.isPresent() && !(endRecorded && registry.keepsEnded())
+                ? server
+                    .removals()
+                    .remove(found.get(), task(), containerName())
+                    .gone()
+                    .thenCompose(gone -> onWorker(() -> fence.removed(found.get())))
+                : CompletableFuture.completedFuture(null))
         .thenCompose(gone -> onWorker(() -> registry.removed(this, id)));
   }
 
@@ -884,18 +879,17 @@ final class DockerContainer extends EngineTask
             "the inspection of container " + containerName(),
             this::checkNow,
             () -> !lifecycle.hasEnded())
-        .whenComplete(
-            (found, failure) -> {
-              if (failure != null && EngineFailures.isNotFound(failure)) {
-                // Use a worker thread, because this deletes files.
-                tools.work().execute(() -> gone(sought));
-              } else if (failure != null) {
-                LOG.debug("the container of task={} could not be inspected", name, failure);
-              }
-              if (pendingInspections.addAndGet(-asked) > 0) {
-                checkOnce();
-              }
-            });
+        .whenComplete((found, failure) -> {
+          if (failure != null && EngineFailures.isNotFound(failure)) {
+            // Use a worker thread, because this deletes files.
+            tools.work().execute(() -> gone(sought));
+          } else if (failure != null) {
+            LOG.debug("the container of task={} could not be inspected", name, failure);
+          }
+          if (pendingInspections.addAndGet(-asked) > 0) {
+            checkOnce();
+          }
+        });
   }
 
   private boolean checkNow() {
@@ -1073,10 +1067,9 @@ final class DockerContainer extends EngineTask
           VolumeWriter.of(task, sharingOf(task), adopted.getImageId(), adopted.getConfig()));
     }
     return Optional.ofNullable(prepared)
-        .map(
-            found ->
-                VolumeWriter.of(
-                    task, sharingOf(task), String.valueOf(found.getId()), found.getConfig()));
+        .map(found ->
+            VolumeWriter.of(
+                task, sharingOf(task), String.valueOf(found.getId()), found.getConfig()));
   }
 
   @Override
@@ -1088,21 +1081,20 @@ final class DockerContainer extends EngineTask
     }
     return tools
         .work()
-        .call(
-            () -> {
-              Optional<Obstacle> other =
-                  writer.isEmpty() ? Optional.empty() : registry.gate().obstacle(writer.get());
-              if (other.isPresent() || paths.isEmpty()) {
-                return other;
-              }
-              unnamed =
-                  server
-                      .retrying()
-                      .getRetryingServerErrors(
-                          () -> server.unnamed().plan(requireContext().task(), paths),
-                          () -> !lifecycle.isAbandoned());
-              return unnamed.obstacle();
-            });
+        .call(() -> {
+          Optional<Obstacle> other =
+              writer.isEmpty() ? Optional.empty() : registry.gate().obstacle(writer.get());
+          if (other.isPresent() || paths.isEmpty()) {
+            return other;
+          }
+          unnamed =
+              server
+                  .retrying()
+                  .getRetryingServerErrors(
+                      () -> server.unnamed().plan(requireContext().task(), paths),
+                      () -> !lifecycle.isAbandoned());
+          return unnamed.obstacle();
+        });
   }
 
   /** Blocks until the container may be created, because the engine then creates missing volumes. */
@@ -1125,14 +1117,13 @@ final class DockerContainer extends EngineTask
   public CompletionStage<Boolean> isLocal(String volume, List<NodeId> homes) {
     return tools
         .work()
-        .call(
-            () -> {
-              try {
-                return fence.isLocal(ContainerMounts.nameAtEngine(requireContext(), volume))
-                    && !NodeEngines.areShared(server.owned().node(), tools.engine(), homes);
-              } catch (NotFoundException absent) {
-                return true;
-              }
-            });
+        .call(() -> {
+          try {
+            return fence.isLocal(ContainerMounts.nameAtEngine(requireContext(), volume))
+                && !NodeEngines.areShared(server.owned().node(), tools.engine(), homes);
+          } catch (NotFoundException absent) {
+            return true;
+          }
+        });
   }
 }

@@ -82,21 +82,16 @@ public final class EngineAudit {
       }
     }
     // Managed tasks share a volume only if their specs say so, which is no problem.
-    writers.forEach(
-        (volume, names) -> {
-          List<String> foreign = names.stream().filter(unmanaged::contains).toList();
-          if (names.size() > 1
-              && !foreign.isEmpty()
-              && names.stream().anyMatch(ofTasks::contains)) {
-            findings.add(
-                new Finding(
-                    "volume " + volume,
-                    "it has several writers, " + String.join(" and ", names),
-                    "stop "
-                        + String.join(" and ", foreign)
-                        + ", or mount the volume read-only there"));
-          }
-        });
+    writers.forEach((volume, names) -> {
+      List<String> foreign = names.stream().filter(unmanaged::contains).toList();
+      if (names.size() > 1 && !foreign.isEmpty() && names.stream().anyMatch(ofTasks::contains)) {
+        findings.add(
+            new Finding(
+                "volume " + volume,
+                "it has several writers, " + String.join(" and ", names),
+                "stop " + String.join(" and ", foreign) + ", or mount the volume read-only there"));
+      }
+    });
     return findings;
   }
 
@@ -139,12 +134,11 @@ public final class EngineAudit {
       return Optional.empty();
     }
     return missingAddress(task, found)
-        .map(
-            address ->
-                new Finding(
-                    subject,
-                    "it lacks its network address " + address,
-                    "replace the task with docker service update --force"));
+        .map(address ->
+            new Finding(
+                subject,
+                "it lacks its network address " + address,
+                "replace the task with docker service update --force"));
   }
 
   /**

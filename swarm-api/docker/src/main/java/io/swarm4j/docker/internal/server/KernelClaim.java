@@ -68,18 +68,14 @@ public final class KernelClaim {
       OwnedContainers owned, @Nullable NodeId node, NetworkNamespace host) throws IOException {
     List<Container> tasks =
         owned.ofAnyNode().stream()
-            .filter(
-                found ->
-                    List.of("running", "paused").contains(found.getState())
-                        && StandaloneEndpoints.isOnOverlay(found)
-                        && StandaloneLabels.task(found.getLabels()) == null)
+            .filter(found ->
+                List.of("running", "paused").contains(found.getState())
+                    && StandaloneEndpoints.isOnOverlay(found)
+                    && StandaloneLabels.task(found.getLabels()) == null)
             .toList();
     if (tasks.stream()
-        .anyMatch(
-            found ->
-                ContainerLabels.node(found.getLabels())
-                    .filter(id -> id.equals(node))
-                    .isPresent())) {
+        .anyMatch(found ->
+            ContainerLabels.node(found.getLabels()).filter(id -> id.equals(node)).isPresent())) {
       return;
     }
     boolean runs = hasRunningPlane(host);

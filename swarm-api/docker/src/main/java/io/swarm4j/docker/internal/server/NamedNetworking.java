@@ -32,9 +32,8 @@ public final class NamedNetworking {
     return task -> {
       List<NetworkEndpoint> endpoints = new ArrayList<>();
       SharedNetworks.withNames(task)
-          .forEach(
-              (network, attachment) ->
-                  endpoints.add(networks.endpoint(task, network, attachment, false)));
+          .forEach((network, attachment) ->
+              endpoints.add(networks.endpoint(task, network, attachment, false)));
       String first =
           endpoints.isEmpty()
               ? networks.unattached(
@@ -64,18 +63,17 @@ public final class NamedNetworking {
       List<NetworkEndpoint> endpoints = new ArrayList<>();
       if (reachable.isEmpty()) {
         SharedNetworks.withNames(task)
-            .forEach(
-                (network, attachment) -> {
-                  try {
-                    endpoints.add(networks.endpoint(task, network, attachment, true));
-                  } catch (TaskFailure refused) {
-                    LOG.warn(
-                        "task={} starts without the names of network {}, because {}",
-                        task.name(),
-                        network.name(),
-                        refused.getMessage());
-                  }
-                });
+            .forEach((network, attachment) -> {
+              try {
+                endpoints.add(networks.endpoint(task, network, attachment, true));
+              } catch (TaskFailure refused) {
+                LOG.warn(
+                    "task={} starts without the names of network {}, because {}",
+                    task.name(),
+                    network.name(),
+                    refused.getMessage());
+              }
+            });
       }
       return new Attachments(plain.mode(), endpoints, reachable, Map.of(), List.of());
     };

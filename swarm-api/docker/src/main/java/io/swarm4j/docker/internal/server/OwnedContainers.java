@@ -249,10 +249,9 @@ public final class OwnedContainers {
       // An engine in a virtual machine has a local socket too, and names the file that it lacks.
       if (!mayCopy
           || written.values().stream()
-              .noneMatch(
-                  file ->
-                      String.valueOf(refused.getMessage())
-                          .contains(String.valueOf(file.getParent())))) {
+              .noneMatch(file ->
+                  String.valueOf(refused.getMessage())
+                      .contains(String.valueOf(file.getParent())))) {
         throw refused;
       }
       files.delete(task.task().id());
@@ -381,11 +380,10 @@ public final class OwnedContainers {
         StandaloneLabels.task(found.getLabels()) == null && StandaloneEndpoints.isOnOverlay(found);
     return ContainerLabels.task(found.getLabels())
         .filter(task -> isOwn(found.getLabels()))
-        .filter(
-            task ->
-                hasPlaceOfTask
-                    || Stream.of(found.getNames()).anyMatch(name -> name.endsWith("." + task))
-                    || files.note(task, found.getId(), found.getLabels()).isPresent());
+        .filter(task ->
+            hasPlaceOfTask
+                || Stream.of(found.getNames()).anyMatch(name -> name.endsWith("." + task))
+                || files.note(task, found.getId(), found.getLabels()).isPresent());
   }
 
   /**

@@ -31,9 +31,8 @@ public record SocketMounts(Path ofEngine, Path file, CountDownLatch served) {
     }
     awaitServed();
     return mounts.stream()
-        .map(
-            each ->
-                isOfEngine(each) ? each.withSource(file().toString()).withOptions(List.of()) : each)
+        .map(each ->
+            isOfEngine(each) ? each.withSource(file().toString()).withOptions(List.of()) : each)
         .toList();
   }
 

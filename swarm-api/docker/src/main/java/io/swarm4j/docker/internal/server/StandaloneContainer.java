@@ -124,11 +124,10 @@ final class StandaloneContainer implements Container {
     TaskContext wanted = Objects.requireNonNull(context);
     return tools
         .work()
-        .call(
-            () -> {
-              networks = server.networking().attach(wanted);
-              return null;
-            });
+        .call(() -> {
+          networks = server.networking().attach(wanted);
+          return null;
+        });
   }
 
   @Override
@@ -317,12 +316,11 @@ final class StandaloneContainer implements Container {
     if (ports != null) {
       ports
           .getBindings()
-          .forEach(
-              (port, bindings) -> {
-                if (bindings != null && bindings.length > 0) {
-                  published.add(port.getPort());
-                }
-              });
+          .forEach((port, bindings) -> {
+            if (bindings != null && bindings.length > 0) {
+              published.add(port.getPort());
+            }
+          });
     }
     return published;
   }
@@ -360,12 +358,11 @@ final class StandaloneContainer implements Container {
     end("the swarm released the standalone container's network addresses");
     return tools
         .work()
-        .call(
-            () -> {
-              leaveOverlays();
-              managed.removed(this);
-              return null;
-            });
+        .call(() -> {
+          leaveOverlays();
+          managed.removed(this);
+          return null;
+        });
   }
 
   /**

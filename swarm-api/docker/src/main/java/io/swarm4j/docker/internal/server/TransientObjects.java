@@ -95,10 +95,8 @@ public final class TransientObjects {
 
   private List<JsonNode> ofDeadRuntimes(String path) {
     return engine.list(path, "label", LABEL).stream()
-        .filter(
-            each ->
-                !lockOf(each).isEmpty()
-                    && SessionLock.ownerOf(lockOf(each)) == SessionLock.Owner.GONE)
+        .filter(each ->
+            !lockOf(each).isEmpty() && SessionLock.ownerOf(lockOf(each)) == SessionLock.Owner.GONE)
         .toList();
   }
 
@@ -141,10 +139,8 @@ public final class TransientObjects {
         .properties()
         .forEach(each -> labels.put(each.getKey(), each.getValue().asText()));
     ContainerLabels.task(labels)
-        .ifPresent(
-            task ->
-                cleanup.orphaned(
-                    task, labels, container.path("Mounts").findValuesAsText("Source")));
+        .ifPresent(task ->
+            cleanup.orphaned(task, labels, container.path("Mounts").findValuesAsText("Source")));
   }
 
   /**

@@ -185,20 +185,19 @@ public final class UnnamedVolumes {
   /** Returns the mounts of a task, in which the planned volumes replace the unnamed ones. */
   static List<Mount> mounts(TaskContext task, List<Mount> ofSpec, Map<String, String> volumes) {
     List<Mount> mounts = new ArrayList<>(ofSpec);
-    volumes.forEach(
-        (path, name) -> {
-          String target = path.replaceFirst("(?<=.)/$", "");
-          Mount mount =
-              ofSpec.stream()
-                  .filter(each -> FenceLabels.normalized(each.target()).equals(path))
-                  .findFirst()
-                  .orElse(Mount.volume(name, target));
-          Map<String, String> labels = new TreeMap<>(mount.labels());
-          labels.putAll(ContainerLabels.ofScope(task));
-          labels.put(LABEL, task.service().name() + "." + task.task().slot() + ":" + target);
-          mounts.remove(mount);
-          mounts.add(mount.withSource(name).withLabels(labels));
-        });
+    volumes.forEach((path, name) -> {
+      String target = path.replaceFirst("(?<=.)/$", "");
+      Mount mount =
+          ofSpec.stream()
+              .filter(each -> FenceLabels.normalized(each.target()).equals(path))
+              .findFirst()
+              .orElse(Mount.volume(name, target));
+      Map<String, String> labels = new TreeMap<>(mount.labels());
+      labels.putAll(ContainerLabels.ofScope(task));
+      labels.put(LABEL, task.service().name() + "." + task.task().slot() + ":" + target);
+      mounts.remove(mount);
+      mounts.add(mount.withSource(name).withLabels(labels));
+    });
     return mounts;
   }
 
@@ -266,11 +265,10 @@ public final class UnnamedVolumes {
     // Of two tasks that have not ended, the older still serves during a start-first update.
     found.sort(
         Comparator.comparing((Found each) -> each.task().state().isTerminal())
-            .thenComparingLong(
-                each ->
-                    each.task().state().isTerminal()
-                        ? -each.task().status().at().toEpochMilli()
-                        : each.task().generation()));
+            .thenComparingLong(each ->
+                each.task().state().isTerminal()
+                    ? -each.task().status().at().toEpochMilli()
+                    : each.task().generation()));
     return found;
   }
 
@@ -280,20 +278,19 @@ public final class UnnamedVolumes {
     ListedContainer container = found.container();
     String id = task.id().toString();
     unnamedVolumes(container, view.specOf(task))
-        .forEach(
-            (path, name) -> {
-              Entry kept = volumeOf(entries, task, path).orElse(null);
-              Entry own = Entry.of(task, Kind.VOLUME, path, name);
-              if (kept == null) {
-                entries.add(own);
-              } else if (container.mayRun()
-                  && !task.state().isTerminal()
-                  && !inUse.contains(kept.value())
-                  && entries.remove(Entry.of(task, Kind.SPARE, id, name))) {
-                entries.set(entries.indexOf(kept), kept.retired());
-                entries.add(own);
-              }
-            });
+        .forEach((path, name) -> {
+          Entry kept = volumeOf(entries, task, path).orElse(null);
+          Entry own = Entry.of(task, Kind.VOLUME, path, name);
+          if (kept == null) {
+            entries.add(own);
+          } else if (container.mayRun()
+              && !task.state().isTerminal()
+              && !inUse.contains(kept.value())
+              && entries.remove(Entry.of(task, Kind.SPARE, id, name))) {
+            entries.set(entries.indexOf(kept), kept.retired());
+            entries.add(own);
+          }
+        });
     Entry image = Entry.of(task, Kind.IMAGE, id, container.imageId());
     if (task.state().isTerminal()
         && view.tasksIn(task.serviceId(), task.slot()).stream()
@@ -363,12 +360,11 @@ public final class UnnamedVolumes {
     }
     synchronized (records) {
       View view = views.get();
-      records.change(
-          entries -> {
-            entries.removeIf(
-                entry -> entry.kind() == Kind.IMAGE && records.isRemoved(entry.service(), view));
-            entries.replaceAll(entry -> isNeedless(entry, view) ? entry.retired() : entry);
-          });
+      records.change(entries -> {
+        entries.removeIf(
+            entry -> entry.kind() == Kind.IMAGE && records.isRemoved(entry.service(), view));
+        entries.replaceAll(entry -> isNeedless(entry, view) ? entry.retired() : entry);
+      });
       List<Entry> deleted =
           records.entries().stream()
               .filter(entry -> entry.equals(entry.retired()))

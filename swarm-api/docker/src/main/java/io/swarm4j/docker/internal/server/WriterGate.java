@@ -144,14 +144,13 @@ public final class WriterGate {
         .filter(other -> !other.task().serviceId().equals(writer.task().task().serviceId()))
         .filter(other -> isRemoved(other.task().serviceId()) && writer.sharesVolumeWith(other))
         .findFirst()
-        .map(
-            other ->
-                new Obstacle(
-                    new Reason.AwaitingPredecessor(other.task().id()),
-                    "task "
-                        + other.name()
-                        + " of a removed service may still write to its volume; the task starts"
-                        + " when that task has ended"));
+        .map(other ->
+            new Obstacle(
+                new Reason.AwaitingPredecessor(other.task().id()),
+                "task "
+                    + other.name()
+                    + " of a removed service may still write to its volume; the task starts"
+                    + " when that task has ended"));
   }
 
   /** Checks whether this gate awaits removed writers, which the leader does outside Compose. */
@@ -185,11 +184,10 @@ public final class WriterGate {
     List<ListedContainer> running = running();
     runningWriters()
         .filter(writer -> running.stream().anyMatch(each -> isContainerOf(writer, each)))
-        .forEach(
-            writer ->
-                conflicts(writer, running).stream()
-                    .filter(conflict -> conflict.kind() != Kind.FORMER)
-                    .forEach(conflict -> warn(writer, conflict)));
+        .forEach(writer ->
+            conflicts(writer, running).stream()
+                .filter(conflict -> conflict.kind() != Kind.FORMER)
+                .forEach(conflict -> warn(writer, conflict)));
     return true;
   }
 
@@ -278,12 +276,11 @@ public final class WriterGate {
     return ContainerLabels.service(other.labels())
         .map(views.get()::service)
         .map(service -> VolumeSharing.isDeclared(service.spec()))
-        .orElseGet(
-            () ->
-                Optional.ofNullable(managed.find(other.id()))
-                    .flatMap(DockerContainer::asWriter)
-                    .filter(own -> own.sharing().declared())
-                    .isPresent());
+        .orElseGet(() ->
+            Optional.ofNullable(managed.find(other.id()))
+                .flatMap(DockerContainer::asWriter)
+                .filter(own -> own.sharing().declared())
+                .isPresent());
   }
 
   /** Checks whether this node or another node of the task's swarm manages another task. */
@@ -340,14 +337,12 @@ public final class WriterGate {
     // Two services of this node would otherwise each warn of the other.
     boolean mirrored =
         ContainerLabels.service(conflict.other().labels()).stream()
-            .anyMatch(
-                service ->
-                    logged.stream()
-                        .filter(warning -> warning.service().equals(service))
-                        .filter(warning -> warning.volume().equals(conflict.volume()))
-                        .map(warning -> managed.find(warning.container()))
-                        .anyMatch(
-                            own -> own != null && own.task().equals(writer.task().task().id())));
+            .anyMatch(service ->
+                logged.stream()
+                    .filter(warning -> warning.service().equals(service))
+                    .filter(warning -> warning.volume().equals(conflict.volume()))
+                    .map(warning -> managed.find(warning.container()))
+                    .anyMatch(own -> own != null && own.task().equals(writer.task().task().id())));
     if (!mirrored && isNew(writer, conflict, false)) {
       LOG.warn(
           "task={} is not the only writer of its data, because {}; stop one of them, mount the volume"

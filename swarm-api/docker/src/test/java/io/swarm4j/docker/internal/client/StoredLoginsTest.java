@@ -25,11 +25,10 @@ class StoredLoginsTest {
   private Optional<String> find(String image) {
     return new StoredLogins(dir, dir + "/keep-", variable)
         .find(image)
-        .map(
-            login ->
-                login.getIdentitytoken() == null
-                    ? login.getUsername() + " " + login.getPassword()
-                    : "token " + login.getIdentitytoken());
+        .map(login ->
+            login.getIdentitytoken() == null
+                ? login.getUsername() + " " + login.getPassword()
+                : "token " + login.getIdentitytoken());
   }
 
   private void configure(String json) throws IOException {

@@ -49,10 +49,8 @@ class TarWriterTest {
 
   @Test
   void aFileWhoseSizeHasChangedIsAnError() {
-    assertThatThrownBy(
-            () ->
-                tar.addFile(
-                    new TarWriter.Entry("log", 0, 0, 0, 0), 5, InputStream.nullInputStream()))
+    assertThatThrownBy(() ->
+            tar.addFile(new TarWriter.Entry("log", 0, 0, 0, 0), 5, InputStream.nullInputStream()))
         .hasMessageContaining("log has changed");
   }
 }

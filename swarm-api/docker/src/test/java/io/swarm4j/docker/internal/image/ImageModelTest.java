@@ -318,19 +318,18 @@ class ImageModelTest {
         .as("the node deletes no more than it must")
         .isGreaterThanOrEqualTo(Math.min(before, capacity));
     List<String> olderReleases = new ArrayList<>();
-    used.forEach(
-        (id, uses) -> {
-          if (uses.stream().anyMatch(this::isRecent)) {
-            assertThat(stub.images).as("a current or previous release").contains(id);
-          } else if (fetched.contains(id) && !touched.contains(id) && !unclear.contains(id)) {
-            assertThat(stub.images.size() > capacity && stub.images.contains(id))
-                .as("%s stays on a full disk", id)
-                .isFalse();
-            if (uses.stream().anyMatch(this::isInSpec)) {
-              olderReleases.add(id);
-            }
-          }
-        });
+    used.forEach((id, uses) -> {
+      if (uses.stream().anyMatch(this::isRecent)) {
+        assertThat(stub.images).as("a current or previous release").contains(id);
+      } else if (fetched.contains(id) && !touched.contains(id) && !unclear.contains(id)) {
+        assertThat(stub.images.size() > capacity && stub.images.contains(id))
+            .as("%s stays on a full disk", id)
+            .isFalse();
+        if (uses.stream().anyMatch(this::isInSpec)) {
+          olderReleases.add(id);
+        }
+      }
+    });
     List<String> gone = stub.deleted.stream().filter(olderReleases::contains).toList();
     assertThat(gone).as("the oldest go first").isEqualTo(olderReleases.subList(0, gone.size()));
     assertThat(node.trouble().isEmpty()).isEqualTo(stub.images.size() <= capacity);

@@ -142,12 +142,11 @@ final class ImageStoreStub implements AutoCloseable {
   /** Returns the names of an image, including the digest that each of its tags implies. */
   Set<String> namesOf(String id) {
     Set<String> all = new TreeSet<>();
-    names.forEach(
-        (name, image) -> {
-          if (image.equals(id)) {
-            all.addAll(List.of(name, ImageStore.repository(name) + "@" + id));
-          }
-        });
+    names.forEach((name, image) -> {
+      if (image.equals(id)) {
+        all.addAll(List.of(name, ImageStore.repository(name) + "@" + id));
+      }
+    });
     return all;
   }
 
@@ -229,11 +228,10 @@ final class ImageStoreStub implements AutoCloseable {
 
   private String find(String name) {
     return images.stream()
-        .filter(
-            id ->
-                id.equals(name)
-                    || namesOf(id).stream()
-                        .anyMatch(own -> own.equals(name) || (podman && own.endsWith("/" + name))))
+        .filter(id ->
+            id.equals(name)
+                || namesOf(id).stream()
+                    .anyMatch(own -> own.equals(name) || (podman && own.endsWith("/" + name))))
         .findFirst()
         .orElse(null);
   }

@@ -160,12 +160,11 @@ class ImageStoreStubTest {
       store
           .find(id)
           .map(ImageStore.Image::of)
-          .ifPresent(
-              image ->
-                  text.append(id)
-                      .append(new TreeSet<>(image.names()))
-                      .append(image.lastNamed().isAfter(since) ? " stamped" : "")
-                      .append(node.pulled.isRemovable(id) ? " removable; " : "; "));
+          .ifPresent(image ->
+              text.append(id)
+                  .append(new TreeSet<>(image.names()))
+                  .append(image.lastNamed().isAfter(since) ? " stamped" : "")
+                  .append(node.pulled.isRemovable(id) ? " removable; " : "; "));
     }
     store.events(Instant.now()).stream()
         .filter(event -> event.at().isAfter(since) && event.action().matches("pull|load|tag"))

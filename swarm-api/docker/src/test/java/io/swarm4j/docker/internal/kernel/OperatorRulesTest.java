@@ -9,15 +9,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OperatorRulesTest {
   private static final String ONLY_IPV4 =
       """
-        table inet swarm4j_scopes {
-          iifname "s4jb*" ip6 daddr fd00:ec2::254 drop
-        }
-        table inet site {
-          iifname "s4jb*" oifname != "s4jb*" ip daddr 192.168.0.0/16 ct state new drop
-          iifname "s4jb*" ip6 daddr fd00::/8 accept
-          iifname "eth0" ip6 daddr fd00::/8 drop
-        }
-        """;
+      table inet swarm4j_scopes {
+        iifname "s4jb*" ip6 daddr fd00:ec2::254 drop
+      }
+      table inet site {
+        iifname "s4jb*" oifname != "s4jb*" ip daddr 192.168.0.0/16 ct state new drop
+        iifname "s4jb*" ip6 daddr fd00::/8 accept
+        iifname "eth0" ip6 daddr fd00::/8 drop
+      }
+      """;
 
   @Test
   void onlyRulesOutsideTheSwarmsTablesThatDropByDestinationCount() {

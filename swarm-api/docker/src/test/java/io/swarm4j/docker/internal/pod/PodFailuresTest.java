@@ -91,11 +91,10 @@ class PodFailuresTest {
   private Swarm startSwarm() {
     Map<String, String> settings =
         Map.of("DOCKER_HOST", proxy.address().toString(), "swarm4j.helper-image", image);
-    settings.forEach(
-        (name, value) -> {
-          System.setProperty(name, value);
-          resources.own(() -> System.clearProperty(name));
-        });
+    settings.forEach((name, value) -> {
+      System.setProperty(name, value);
+      resources.own(() -> System.clearProperty(name));
+    });
     return resources.own(
         Swarm.builder()
             .containers()
@@ -274,11 +273,10 @@ class PodFailuresTest {
   @Tag("engines")
   void aHelperKeepsItsPrivilegesAfterAnUnrelatedFailure() {
     AtomicBoolean failed = new AtomicBoolean();
-    proxy.rule(
-        request ->
-            request.matches(".*create.*helper.*box.*") && !failed.getAndSet(true)
-                ? new Fate.Refuse("database is locked")
-                : Fate.PASS);
+    proxy.rule(request ->
+        request.matches(".*create.*helper.*box.*") && !failed.getAndSet(true)
+            ? new Fate.Refuse("database is locked")
+            : Fate.PASS);
     Swarm swarm = startSwarm();
 
     swarm.services().apply(sleeper());
@@ -329,13 +327,12 @@ class PodFailuresTest {
                 new ConcurrentLinkedQueue<>(
                     List.of(Fate.CUT_BEFORE, Fate.CUT_BEFORE, Fate.CUT_BEFORE)));
     String id = host.docker("ps", "-lq", "--no-trunc");
-    proxy.rule(
-        request ->
-            fates.keySet().stream()
-                .filter(path -> request.contains(id + path))
-                .findAny()
-                .map(path -> fates.get(path).poll())
-                .orElse(Fate.PASS));
+    proxy.rule(request ->
+        fates.keySet().stream()
+            .filter(path -> request.contains(id + path))
+            .findAny()
+            .map(path -> fates.get(path).poll())
+            .orElse(Fate.PASS));
 
     container.start().toCompletableFuture().get();
     Polling.until("the last wait", fates.get("/wait")::isEmpty);

@@ -62,17 +62,16 @@ public final class StandaloneContainerRoutes {
   private CompletionStage<Response> rename(Call call) {
     return engine
         .answer(call)
-        .thenCompose(
-            answer ->
-                answer.status() != 204
-                    ? CompletableFuture.completedFuture(answer)
-                    : engine
-                        .read(
-                            "/containers/"
-                                + call.query().get("name", "").replaceFirst("^/", "")
-                                + "/json")
-                        .thenAccept(attachments::identify)
-                        .handle((told, removedMeanwhile) -> answer));
+        .thenCompose(answer ->
+            answer.status() != 204
+                ? CompletableFuture.completedFuture(answer)
+                : engine
+                    .read(
+                        "/containers/"
+                            + call.query().get("name", "").replaceFirst("^/", "")
+                            + "/json")
+                    .thenAccept(attachments::identify)
+                    .handle((told, removedMeanwhile) -> answer));
   }
 
   private CompletionStage<Response> create(Call call) {
@@ -112,17 +111,16 @@ public final class StandaloneContainerRoutes {
       seat.detach(service);
       throw failed;
     }
-    return answer.whenComplete(
-        (made, failure) -> {
-          if (failure != null || made.status() != 201) {
-            seat.detach(service);
-          } else if (made instanceof Response.Whole whole) {
-            String id = Json.object(whole.body()).path("Id").asText();
-            engine
-                .read("/containers/" + id + "/json")
-                .thenAccept(container -> attachments.identify(service, container));
-          }
-        });
+    return answer.whenComplete((made, failure) -> {
+      if (failure != null || made.status() != 201) {
+        seat.detach(service);
+      } else if (made instanceof Response.Whole whole) {
+        String id = Json.object(whole.body()).path("Id").asText();
+        engine
+            .read("/containers/" + id + "/json")
+            .thenAccept(container -> attachments.identify(service, container));
+      }
+    });
   }
 
   /**

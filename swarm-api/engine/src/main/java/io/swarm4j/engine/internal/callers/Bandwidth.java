@@ -175,15 +175,14 @@ final class Bandwidth {
 
     @Override
     public void whenReady(Runnable action) {
-      client.whenReady(
-          () -> {
-            Duration wait = rate.delay(loop.nanoTime());
-            if (ended || (wait.isZero() && !isFull())) {
-              action.run();
-            } else {
-              loop.schedule(wait.compareTo(RETRY) > 0 ? wait : RETRY, () -> whenReady(action));
-            }
-          });
+      client.whenReady(() -> {
+        Duration wait = rate.delay(loop.nanoTime());
+        if (ended || (wait.isZero() && !isFull())) {
+          action.run();
+        } else {
+          loop.schedule(wait.compareTo(RETRY) > 0 ? wait : RETRY, () -> whenReady(action));
+        }
+      });
     }
 
     @Override

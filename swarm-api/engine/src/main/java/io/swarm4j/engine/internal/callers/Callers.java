@@ -136,14 +136,13 @@ public final class Callers implements AutoCloseable {
         .thenCompose(
             due -> Actor.as(grant.identity().name(), () -> tenant.answer(request, permission)))
         .whenComplete((response, failure) -> answered.run())
-        .thenApply(
-            response ->
-                OpenStreams.observed(
-                    response,
-                    sink -> {
-                      streams.add(grant, sink);
-                      sink.whenEnded(tenant.opened());
-                    }));
+        .thenApply(response ->
+            OpenStreams.observed(
+                response,
+                sink -> {
+                  streams.add(grant, sink);
+                  sink.whenEnded(tenant.opened());
+                }));
   }
 
   private CompletableFuture<Boolean> after(Duration delay) {

@@ -252,11 +252,10 @@ final class ResponseBufferLimiter {
 
     Connection keeping(LongSupplier untilEnd) {
       kept = untilEnd;
-      whenEnded(
-          () -> {
-            kept = () -> 0;
-            changed(0);
-          });
+      whenEnded(() -> {
+        kept = () -> 0;
+        changed(0);
+      });
       return this;
     }
 

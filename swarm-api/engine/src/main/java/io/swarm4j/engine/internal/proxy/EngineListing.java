@@ -25,17 +25,16 @@ public final class EngineListing {
     long limit = call.count("limit");
     return engine
         .list(call.with(withoutIsTask(call.request(), limit)))
-        .thenApply(
-            all -> {
-              ArrayNode found = Json.array();
-              for (JsonNode container : all) {
-                boolean isTask = container.path("Labels").has(TASK_LABEL);
-                if (isTask == tasks && (limit <= 0 || found.size() < limit)) {
-                  found.add(container);
-                }
-              }
-              return found;
-            });
+        .thenApply(all -> {
+          ArrayNode found = Json.array();
+          for (JsonNode container : all) {
+            boolean isTask = container.path("Labels").has(TASK_LABEL);
+            if (isTask == tasks && (limit <= 0 || found.size() < limit)) {
+              found.add(container);
+            }
+          }
+          return found;
+        });
   }
 
   /**

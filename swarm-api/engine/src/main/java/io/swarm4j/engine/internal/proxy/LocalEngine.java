@@ -183,15 +183,14 @@ public final class LocalEngine implements AutoCloseable {
     CompletionStage<?> restart = restarts.next();
     read("/version")
         .thenAccept(told -> learn(told, restart))
-        .whenComplete(
-            (known, failure) -> {
-              letGo.cancel();
-              synchronized (lock) {
-                versionQuery = null;
-                askAgain = loop.now().plus(PAUSE);
-              }
-              answer.complete(newestKnown());
-            });
+        .whenComplete((known, failure) -> {
+          letGo.cancel();
+          synchronized (lock) {
+            versionQuery = null;
+            askAgain = loop.now().plus(PAUSE);
+          }
+          answer.complete(newestKnown());
+        });
     return answer;
   }
 
@@ -359,16 +358,14 @@ public final class LocalEngine implements AutoCloseable {
    * the engine is unreachable. Other failures are propagated.
    */
   public static <T> CompletionStage<T> orIfUnreachable(CompletionStage<T> told, T instead) {
-    return told.exceptionally(
-        failure -> {
-          if (Failures.cause(failure) instanceof UnavailableException silent) {
-            LOG.warn(
-                "a response omits the data of this node's container engine: {}",
-                silent.getMessage());
-            return instead;
-          }
-          throw new CompletionException(Failures.cause(failure));
-        });
+    return told.exceptionally(failure -> {
+      if (Failures.cause(failure) instanceof UnavailableException silent) {
+        LOG.warn(
+            "a response omits the data of this node's container engine: {}", silent.getMessage());
+        return instead;
+      }
+      throw new CompletionException(Failures.cause(failure));
+    });
   }
 
   @Override

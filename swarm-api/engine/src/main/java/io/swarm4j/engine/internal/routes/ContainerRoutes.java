@@ -98,13 +98,11 @@ public final class ContainerRoutes {
     return (filters.has(EngineListing.IS_TASK)
             ? EngineListing.list(engine, known, filters.booleanValue(EngineListing.IS_TASK, true))
             : engine.list(known))
-        .thenApply(
-            found ->
-                names.forClients(found).stream()
-                    .filter(
-                        each ->
-                            wanted.isEmpty() || wanted.stream().anyMatch(one -> one.findsIn(each)))
-                    .toList())
+        .thenApply(found ->
+            names.forClients(found).stream()
+                .filter(
+                    each -> wanted.isEmpty() || wanted.stream().anyMatch(one -> one.findsIn(each)))
+                .toList())
         .thenApply(found -> Answers.json(Json.list(found, each -> each)));
   }
 
@@ -237,10 +235,9 @@ public final class ContainerRoutes {
   private static boolean isAttached(Task task, String network, TaskContainers containers) {
     return task.attachments().stream()
         .map(attachment -> containers.view().network(attachment.network()))
-        .anyMatch(
-            found ->
-                found != null
-                    && (found.name().equals(network) || found.id().toString().equals(network)));
+        .anyMatch(found ->
+            found != null
+                && (found.name().equals(network) || found.id().toString().equals(network)));
   }
 
   private CompletionStage<Response> inspect(Call call) {

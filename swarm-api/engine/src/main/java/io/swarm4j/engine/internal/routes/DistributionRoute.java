@@ -35,17 +35,16 @@ record DistributionRoute(Access access, FailedLookups failures) {
   CompletionStage<Response> answer(Call call) {
     String name = call.variable("name");
     return lookUp(call, name)
-        .whenComplete(
-            (answer, failure) -> {
-              Throwable cause = failure == null ? null : Failures.cause(failure);
-              if (cause instanceof SwarmException) {
-                failures.failed(name, String.valueOf(cause.getMessage()));
-              } else if (answer instanceof Response.Whole whole && whole.status() != 200) {
-                failures.failed(name, LocalEngine.message(whole));
-              } else if (cause == null) {
-                failures.succeeded(name);
-              }
-            });
+        .whenComplete((answer, failure) -> {
+          Throwable cause = failure == null ? null : Failures.cause(failure);
+          if (cause instanceof SwarmException) {
+            failures.failed(name, String.valueOf(cause.getMessage()));
+          } else if (answer instanceof Response.Whole whole && whole.status() != 200) {
+            failures.failed(name, LocalEngine.message(whole));
+          } else if (cause == null) {
+            failures.succeeded(name);
+          }
+        });
   }
 
   private CompletionStage<Response> lookUp(Call call, String name) {
@@ -62,11 +61,10 @@ record DistributionRoute(Access access, FailedLookups failures) {
         .answer(call, login)
         .exceptionallyCompose(
             failure -> CompletableFuture.failedFuture(explainTimeout(name, failure)))
-        .thenCompose(
-            answer ->
-                answer.status() == 200 || !RegistryHeader.isAbsent(call) || !isDenial(answer)
-                    ? CompletableFuture.completedFuture(answer)
-                    : withStoredLogins(engine, name, answer));
+        .thenCompose(answer ->
+            answer.status() == 200 || !RegistryHeader.isAbsent(call) || !isDenial(answer)
+                ? CompletableFuture.completedFuture(answer)
+                : withStoredLogins(engine, name, answer));
   }
 
   private ImageResolver resolver(String image) {
@@ -136,12 +134,8 @@ record DistributionRoute(Access access, FailedLookups failures) {
     ArrayNode platforms = node.putArray("Platforms");
     image
         .platforms()
-        .forEach(
-            each ->
-                platforms
-                    .addObject()
-                    .put("architecture", each.architecture())
-                    .put("os", each.os()));
+        .forEach(each ->
+            platforms.addObject().put("architecture", each.architecture()).put("os", each.os()));
     return Answers.json(node);
   }
 }

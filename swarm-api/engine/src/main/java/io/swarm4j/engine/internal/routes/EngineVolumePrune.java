@@ -29,11 +29,10 @@ record EngineVolumePrune(LocalEngine engine, VolumeProtection protection, Call c
   CompletionStage<Response> run() {
     return engine
         .read("/volumes")
-        .thenCompose(
-            all ->
-                volumes(all).map(EngineVolumePrune::name).anyMatch(protection::covers)
-                    ? engine.read(DANGLING).thenCompose(this::prune)
-                    : engine.answer(call));
+        .thenCompose(all ->
+            volumes(all).map(EngineVolumePrune::name).anyMatch(protection::covers)
+                ? engine.read(DANGLING).thenCompose(this::prune)
+                : engine.answer(call));
   }
 
   private static Stream<JsonNode> volumes(JsonNode list) {

@@ -96,13 +96,12 @@ public final class EventRoutes {
    */
   private Optional<EngineEvents> engineEvents(Call call, Sink sink) {
     return Optional.ofNullable(access.engine())
-        .map(
-            engine ->
-                new EngineEvents(
-                    engine,
-                    call.with(NetworkNames.of(access).forEngine(call.request())),
-                    line -> NetworkNames.eventForClients(line, access),
-                    sink));
+        .map(engine ->
+            new EngineEvents(
+                engine,
+                call.with(NetworkNames.of(access).forEngine(call.request())),
+                line -> NetworkNames.eventForClients(line, access),
+                sink));
   }
 
   private void endAt(@Nullable Instant until, Instant now, Sink sink) {

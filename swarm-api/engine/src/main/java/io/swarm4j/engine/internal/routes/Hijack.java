@@ -49,11 +49,10 @@ final class Hijack {
     }
     Interaction running = run;
     running.exit().whenComplete((code, failure) -> finish(out, tty, failure));
-    out.whenEnded(
-        () -> {
-          input.close();
-          running.close();
-        });
+    out.whenEnded(() -> {
+      input.close();
+      running.close();
+    });
     return input;
   }
 

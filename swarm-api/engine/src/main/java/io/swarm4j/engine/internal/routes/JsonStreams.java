@@ -69,11 +69,10 @@ final class JsonStreams {
       // prune report. That report is then converted to the streamed format here.
       return route
           .apply(call.with(call.request().withParameter("stream", null)))
-          .thenApply(
-              answer ->
-                  answer instanceof Response.Whole report && report.status() == 200
-                      ? Response.of(200, LINES, progress(Json.object(report.body())))
-                      : answer);
+          .thenApply(answer ->
+              answer instanceof Response.Whole report && report.status() == 200
+                  ? Response.of(200, LINES, progress(Json.object(report.body())))
+                  : answer);
     };
   }
 

@@ -82,19 +82,17 @@ public final class NetworkRoutes {
             // Every swarm network has the type "custom" rather than "builtin". As in Docker, this
             // includes the ingress network.
             .filter(network -> filters.is("type", "custom"))
-            .filter(
-                network ->
-                    !filters.has("dangling")
-                        || filters.booleanValue("dangling", true) == isDangling(network, swarm))
+            .filter(network ->
+                !filters.has("dangling")
+                    || filters.booleanValue("dangling", true) == isDangling(network, swarm))
             .toList();
     LocalEngine engine = access.engine();
     return engine == null
         ? CompletableFuture.completedFuture(Answers.list(found, NetworkJson::write))
         : LocalEngine.orIfUnreachable(engine.list(call), Json.array())
-            .thenApply(
-                theirs ->
-                    Answers.json(
-                        withoutSwarmNetworks(theirs).addAll(Json.list(found, NetworkJson::write))));
+            .thenApply(theirs ->
+                Answers.json(
+                    withoutSwarmNetworks(theirs).addAll(Json.list(found, NetworkJson::write))));
   }
 
   /**
@@ -103,13 +101,12 @@ public final class NetworkRoutes {
    */
   private static ArrayNode withoutSwarmNetworks(ArrayNode theirs) {
     ArrayNode others = Json.array();
-    theirs.forEach(
-        each -> {
-          if (!each.path("Labels").has(KernelDocker.NETWORK_LABEL)
-              && !Macvlan.isEngineNetwork(each.path("Name").asText())) {
-            others.add(each);
-          }
-        });
+    theirs.forEach(each -> {
+      if (!each.path("Labels").has(KernelDocker.NETWORK_LABEL)
+          && !Macvlan.isEngineNetwork(each.path("Name").asText())) {
+        others.add(each);
+      }
+    });
     return others;
   }
 
@@ -193,18 +190,17 @@ public final class NetworkRoutes {
     return swarm
         .networks()
         .createAsync(spec)
-        .thenApply(
-            network ->
-                Answers.json(
-                    201,
-                    Json.object()
-                        .put("Id", network.id().toString())
-                        .put(
-                            "Warning",
-                            Stream.concat(
-                                    body.warnings().stream(),
-                                    NetworkSurroundings.macvlanWarning(network).stream())
-                                .collect(Collectors.joining("; ")))));
+        .thenApply(network ->
+            Answers.json(
+                201,
+                Json.object()
+                    .put("Id", network.id().toString())
+                    .put(
+                        "Warning",
+                        Stream.concat(
+                                body.warnings().stream(),
+                                NetworkSurroundings.macvlanWarning(network).stream())
+                            .collect(Collectors.joining("; ")))));
   }
 
   private CompletionStage<Response> remove(Call call) {
@@ -233,10 +229,8 @@ public final class NetworkRoutes {
     TaskContainers containers = TaskContainers.of(access);
     return containers.here().stream()
         .filter(task -> !task.isDesiredAlive())
-        .anyMatch(
-            task ->
-                reference.equals(containers.name(task))
-                    || reference.equals(TaskContainers.id(task)));
+        .anyMatch(task ->
+            reference.equals(containers.name(task)) || reference.equals(TaskContainers.id(task)));
   }
 
   private static Network find(Swarm swarm, String reference) {
@@ -264,10 +258,9 @@ public final class NetworkRoutes {
             ? CompletableFuture.completedFuture(Json.object())
             : LocalEngine.orIfUnreachable(engine.read(excludingSwarmNetworks(call)), Json.object());
     return theirs
-        .thenCompose(
-            answer ->
-                removeUnused(call, swarm, network -> isWanted(network, filters, before))
-                    .thenApply(ours -> Json.append(answer, "NetworksDeleted", ours)))
+        .thenCompose(answer ->
+            removeUnused(call, swarm, network -> isWanted(network, filters, before))
+                .thenApply(ours -> Json.append(answer, "NetworksDeleted", ours)))
         .thenApply(Answers::json);
   }
 
@@ -326,12 +319,11 @@ public final class NetworkRoutes {
         .networks()
         .removeAsync(network.id().toString())
         .thenApply(done -> removed.add(network.name()))
-        .exceptionally(
-            failure -> {
-              if (Failures.cause(failure) instanceof ConflictException) {
-                return removed;
-              }
-              throw new CompletionException(Failures.cause(failure));
-            });
+        .exceptionally(failure -> {
+          if (Failures.cause(failure) instanceof ConflictException) {
+            return removed;
+          }
+          throw new CompletionException(Failures.cause(failure));
+        });
   }
 }

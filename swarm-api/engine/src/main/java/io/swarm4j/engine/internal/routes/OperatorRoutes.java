@@ -82,24 +82,20 @@ public final class OperatorRoutes {
     }
     swarm.portProblems().stream().map(PortProblem::toString).forEach(found::add);
     return (repair ? swarm.doctor().repairAsync() : swarm.doctor().checkAsync())
-        .thenApply(
-            diagnoses -> {
-              for (Diagnosis each : diagnoses) {
-                if (!each.failure().isEmpty()) {
-                  found.add(each.place() + " could not be checked: " + each.failure());
-                }
-                each.differences()
-                    .forEach(
-                        difference ->
-                            found.add(
-                                each.place()
-                                    + (repair && difference.remedy().isEmpty()
-                                        ? ", repaired: "
-                                        : ": ")
-                                    + difference));
-              }
-              return text(verdict(found) + (withNotices ? notices(diagnoses) : ""));
-            });
+        .thenApply(diagnoses -> {
+          for (Diagnosis each : diagnoses) {
+            if (!each.failure().isEmpty()) {
+              found.add(each.place() + " could not be checked: " + each.failure());
+            }
+            each.differences()
+                .forEach(difference ->
+                    found.add(
+                        each.place()
+                            + (repair && difference.remedy().isEmpty() ? ", repaired: " : ": ")
+                            + difference));
+          }
+          return text(verdict(found) + (withNotices ? notices(diagnoses) : ""));
+        });
   }
 
   /**
@@ -110,13 +106,12 @@ public final class OperatorRoutes {
     return view.tasks().stream()
         .filter(
             task -> task.isDesiredAlive() && task.status().reason() instanceof Reason.Allocation)
-        .map(
-            task ->
-                "service "
-                    + (task.scope().isEmpty() ? "" : task.scope() + "/")
-                    + view.specOf(task).name()
-                    + " is waiting: "
-                    + task.status().err())
+        .map(task ->
+            "service "
+                + (task.scope().isEmpty() ? "" : task.scope() + "/")
+                + view.specOf(task).name()
+                + " is waiting: "
+                + task.status().err())
         .distinct()
         .sorted()
         .toList();
@@ -136,14 +131,13 @@ public final class OperatorRoutes {
         .acceptAsync(
             named ? volume : ShortIds.expand(volume, volumes::get),
             ShortIds.expand(node, access.swarm().nodes()::get))
-        .thenApply(
-            done ->
-                text(
-                    "the copy on node "
-                        + node
-                        + " is now the data of volume "
-                        + volume
-                        + "; other copies are kept"));
+        .thenApply(done ->
+            text(
+                "the copy on node "
+                    + node
+                    + " is now the data of volume "
+                    + volume
+                    + "; other copies are kept"));
   }
 
   private static String verdict(List<String> found) {
@@ -164,17 +158,16 @@ public final class OperatorRoutes {
         .swarm()
         .services()
         .promoteAsync(ShortIds.expand(call.variable("name"), access.swarm().services()::get))
-        .thenApply(
-            service -> {
-              Hold hold = service.hold();
-              boolean early = hold != null && hold.stage() != Hold.Stage.READY;
-              return text(
-                  "the release of "
-                      + service.name()
-                      + (early
-                          ? " will be promoted as soon as its jobs and canaries are ready"
-                          : " has been promoted"));
-            });
+        .thenApply(service -> {
+          Hold hold = service.hold();
+          boolean early = hold != null && hold.stage() != Hold.Stage.READY;
+          return text(
+              "the release of "
+                  + service.name()
+                  + (early
+                      ? " will be promoted as soon as its jobs and canaries are ready"
+                      : " has been promoted"));
+        });
   }
 
   private CompletionStage<Response> abort(Call call) {

@@ -51,15 +51,14 @@ final class QuotaText {
     return Arrays.stream(Resource.values())
         .filter(each -> name(each).equals(name))
         .findAny()
-        .orElseThrow(
-            () ->
-                invalid(
-                    limit,
-                    "RESOURCE=AMOUNT, where RESOURCE is one of "
-                        + String.join(", ", names)
-                        + NameSuggestions.setting(name, names)
-                            .map(near -> "; did you mean " + near + "?")
-                            .orElse("")));
+        .orElseThrow(() ->
+            invalid(
+                limit,
+                "RESOURCE=AMOUNT, where RESOURCE is one of "
+                    + String.join(", ", names)
+                    + NameSuggestions.setting(name, names)
+                        .map(near -> "; did you mean " + near + "?")
+                        .orElse("")));
   }
 
   private static long amount(Resource resource, String text, String limit) {

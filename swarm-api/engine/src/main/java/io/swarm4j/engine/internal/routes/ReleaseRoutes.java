@@ -109,12 +109,11 @@ public final class ReleaseRoutes {
         String name = service.name() + (service.scope().isEmpty() ? "" : "." + service.scope());
         ArrayNode servers = services.putObject(name).putObject("loadBalancer").putArray("servers");
         weights(view, service)
-            .forEach(
-                (host, weight) ->
-                    servers
-                        .addObject()
-                        .put("url", "http://" + host + ":" + port)
-                        .put("weight", weight));
+            .forEach((host, weight) ->
+                servers
+                    .addObject()
+                    .put("url", "http://" + host + ":" + port)
+                    .put("weight", weight));
       }
     }
     ObjectNode configuration = Json.object();

@@ -185,10 +185,9 @@ public final class ScopeRoutes {
     return Arrays.stream(ScopeRole.values())
         .filter(role -> role.text().equals(text))
         .findAny()
-        .orElseThrow(
-            () ->
-                new ApiException(
-                    400, "invalid value '" + text + "' for role: give read, deploy or administer"));
+        .orElseThrow(() ->
+            new ApiException(
+                400, "invalid value '" + text + "' for role: give read, deploy or administer"));
   }
 
   private Response revoke(Call call) {
@@ -214,13 +213,12 @@ public final class ScopeRoutes {
     return table(
         Stream.concat(
                 Stream.of(List.of("FINGERPRINT", "ROLE", "EXPIRES", "NAME")),
-                certificates.map(
-                    each ->
-                        List.of(
-                            each.fingerprint().substring(0, FINGERPRINT),
-                            each.role().text(),
-                            each.expires().toString(),
-                            each.name())))
+                certificates.map(each ->
+                    List.of(
+                        each.fingerprint().substring(0, FINGERPRINT),
+                        each.role().text(),
+                        each.expires().toString(),
+                        each.name())))
             .toList());
   }
 

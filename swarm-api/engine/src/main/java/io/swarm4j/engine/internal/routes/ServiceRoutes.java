@@ -122,12 +122,10 @@ public final class ServiceRoutes {
         // has already resolved the tag, unless its user turned that off.
         .asGiven()
         .createAsync(with(login, spec))
-        .thenApply(
-            service ->
-                Answers.json(
-                    201,
-                    warnings(
-                        Json.object().put("ID", service.id().toString()), warnings(body, spec))));
+        .thenApply(service ->
+            Answers.json(
+                201,
+                warnings(Json.object().put("ID", service.id().toString()), warnings(body, spec))));
   }
 
   @SuppressWarnings("NullAway") // Builders of other modules do not declare nullable parameters.
@@ -200,9 +198,8 @@ public final class ServiceRoutes {
         .services()
         .asGiven()
         .updateAsync(id, version, with(login, SwapFields.preserveSwap(call, spec, present.spec())))
-        .thenApply(
-            service ->
-                updated(Stream.concat(notes.stream(), warnings(body, spec).stream()).toList()));
+        .thenApply(service ->
+            updated(Stream.concat(notes.stream(), warnings(body, spec).stream()).toList()));
   }
 
   /**

@@ -59,19 +59,18 @@ public final class StatsRoute {
     Reading reading = new Reading(containers, containers.find(call.variable("id")), call);
     return reading
         .sample()
-        .thenCompose(
-            first -> {
-              if (stream) {
-                return CompletableFuture.completedFuture(
-                    new Response.Streamed(
-                        200,
-                        Map.of("Content-Type", "application/json"),
-                        sink -> reading.start(sink, first)));
-              } else if (oneShot) {
-                return CompletableFuture.completedFuture(Answers.json(reading.json(null, first)));
-              }
-              return reading.next().thenApply(second -> Answers.json(reading.json(first, second)));
-            });
+        .thenCompose(first -> {
+          if (stream) {
+            return CompletableFuture.completedFuture(
+                new Response.Streamed(
+                    200,
+                    Map.of("Content-Type", "application/json"),
+                    sink -> reading.start(sink, first)));
+          } else if (oneShot) {
+            return CompletableFuture.completedFuture(Answers.json(reading.json(null, first)));
+          }
+          return reading.next().thenApply(second -> Answers.json(reading.json(first, second)));
+        });
   }
 
   /**
@@ -104,15 +103,14 @@ public final class StatsRoute {
       return swarm
           .tasks()
           .usageAsync(task.id().toString())
-          .thenApply(
-              report -> {
-                if (!report.isComplete()) {
-                  String why = report.missing().get(0).reason();
-                  throw new ApiException(
-                      503, "the statistics of container " + name + " are not available: " + why);
-                }
-                return report;
-              });
+          .thenApply(report -> {
+            if (!report.isComplete()) {
+              String why = report.missing().get(0).reason();
+              throw new ApiException(
+                  503, "the statistics of container " + name + " are not available: " + why);
+            }
+            return report;
+          });
     }
 
     CompletionStage<UsageReport> next() {
@@ -137,16 +135,15 @@ public final class StatsRoute {
      */
     private void follow(Sink sink, UsageReport last) {
       next()
-          .whenComplete(
-              (report, failure) -> {
-                if (ended || (failure != null && failure.getCause() instanceof NotFoundException)) {
-                  sink.end();
-                } else if (failure != null) {
-                  follow(sink, last);
-                } else {
-                  write(sink, last, report);
-                }
-              });
+          .whenComplete((report, failure) -> {
+            if (ended || (failure != null && failure.getCause() instanceof NotFoundException)) {
+              sink.end();
+            } else if (failure != null) {
+              follow(sink, last);
+            } else {
+              write(sink, last, report);
+            }
+          });
     }
 
     ObjectNode json(@Nullable UsageReport before, UsageReport now) {

@@ -64,9 +64,8 @@ final class StatusReports {
     view.tasks().stream()
         .filter(task -> name.equals(prefix(swarm, task) + view.nameOf(task)))
         .max(Comparator.comparingLong(Task::generation))
-        .or(
-            () ->
-                view.tasks().stream().filter(task -> isMeant(task.id().toString(), name)).findAny())
+        .or(() ->
+            view.tasks().stream().filter(task -> isMeant(task.id().toString(), name)).findAny())
         .ifPresent(task -> lines.add(prefix(swarm, task) + swarm.tasks().explain(task, view)));
     if (lines.isEmpty()) {
       throw NotFoundException.of("node, service or task", name);

@@ -89,12 +89,11 @@ public final class SystemRoutes {
     return engine
         .read(target)
         .thenApply(theirs -> join.apply(ours, theirs))
-        .exceptionally(
-            silent ->
-                Json.append(
-                    ours,
-                    "Warnings",
-                    Json.array().add("WARNING: " + Failures.cause(silent).getMessage())))
+        .exceptionally(silent ->
+            Json.append(
+                ours,
+                "Warnings",
+                Json.array().add("WARNING: " + Failures.cause(silent).getMessage())))
         .thenApply(Answers::json);
   }
 

@@ -59,13 +59,12 @@ public final class TopRoute {
             ExecSpec.builder().command(command).actor(access.actor()).processes(true).build(),
             new ExecStreams(InputStream.nullInputStream(), out, complaint))
         .exit()
-        .thenApply(
-            code -> {
-              if (code != 0) {
-                throw new ApiException(500, "ps failed: " + complaint.toString(UTF_8).strip());
-              }
-              return Answers.json(write(ProcessTable.parse(out.toString(UTF_8))));
-            });
+        .thenApply(code -> {
+          if (code != 0) {
+            throw new ApiException(500, "ps failed: " + complaint.toString(UTF_8).strip());
+          }
+          return Answers.json(write(ProcessTable.parse(out.toString(UTF_8))));
+        });
   }
 
   private static ObjectNode write(ProcessTable table) {

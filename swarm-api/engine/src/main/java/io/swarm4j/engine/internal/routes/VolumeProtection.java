@@ -53,12 +53,11 @@ final class VolumeProtection {
       long revision = whole.knownView().revision();
       VolumeLedger ledger = ledger(access);
       claimed =
-          stored.or(
-              volume ->
-                  Optional.ofNullable(ledger.manifest())
-                          .filter(latest -> latest.revision() > revision)
-                          .isPresent()
-                      && ledger.protects(volume));
+          stored.or(volume ->
+              Optional.ofNullable(ledger.manifest())
+                      .filter(latest -> latest.revision() > revision)
+                      .isPresent()
+                  && ledger.protects(volume));
     } else {
       claimed = ledger(access)::protects;
     }

@@ -65,12 +65,11 @@ public final class VolumeRoutes {
     LocalEngine engine = access.engine();
     CompletionStage<ObjectNode> own =
         engine == null ? ofRuntime(filters) : ofEngine(engine, call, filters);
-    return own.thenApply(
-        answer -> {
-          ArrayNode found = answer.get("Volumes") instanceof ArrayNode some ? some : Json.array();
-          answer.set("Volumes", stored.addTo(found, filters));
-          return Answers.json(answer);
-        });
+    return own.thenApply(answer -> {
+      ArrayNode found = answer.get("Volumes") instanceof ArrayNode some ? some : Json.array();
+      answer.set("Volumes", stored.addTo(found, filters));
+      return Answers.json(answer);
+    });
   }
 
   /** Lists the engine's volumes, of which the claimed ones do not count as dangling. */
@@ -107,24 +106,21 @@ public final class VolumeRoutes {
     Map<String, Long> uses = uses();
     return volumes()
         .list()
-        .thenApply(
-            all ->
-                all.stream()
-                    .filter(each -> filters.matches("name", each.name()))
-                    .filter(each -> filters.is("driver", "local"))
-                    .filter(each -> filters.labels("label", Map.of()))
-                    .filter(
-                        each ->
-                            !filters.has("dangling")
-                                || filters.booleanValue("dangling", true)
-                                    != (uses.containsKey(each.name()) || claimed.test(each.name())))
-                    .toList())
-        .thenApply(
-            found -> {
-              ObjectNode node = Json.object();
-              node.set("Volumes", Json.list(found, VolumeRoutes::write));
-              return node.putNull("Warnings");
-            });
+        .thenApply(all ->
+            all.stream()
+                .filter(each -> filters.matches("name", each.name()))
+                .filter(each -> filters.is("driver", "local"))
+                .filter(each -> filters.labels("label", Map.of()))
+                .filter(each ->
+                    !filters.has("dangling")
+                        || filters.booleanValue("dangling", true)
+                            != (uses.containsKey(each.name()) || claimed.test(each.name())))
+                .toList())
+        .thenApply(found -> {
+          ObjectNode node = Json.object();
+          node.set("Volumes", Json.list(found, VolumeRoutes::write));
+          return node.putNull("Warnings");
+        });
   }
 
   /** Returns the number of tasks on this node that mount each volume, keyed by volume name. */
@@ -151,36 +147,34 @@ public final class VolumeRoutes {
     Map<String, Long> uses = uses();
     return volumes()
         .list()
-        .thenApply(
-            all ->
-                Json.list(
-                    all,
-                    each -> {
-                      ObjectNode node = write(each);
-                      node.putObject("UsageData")
-                          .put("RefCount", uses.getOrDefault(each.name(), 0L))
-                          // The size is reported as unknown, because measuring it would require
-                          // visiting every file.
-                          .put("Size", -1);
-                      return node;
-                    }));
+        .thenApply(all ->
+            Json.list(
+                all,
+                each -> {
+                  ObjectNode node = write(each);
+                  node.putObject("UsageData")
+                      .put("RefCount", uses.getOrDefault(each.name(), 0L))
+                      // The size is reported as unknown, because measuring it would require
+                      // visiting every file.
+                      .put("Size", -1);
+                  return node;
+                }));
   }
 
   private CompletionStage<Response> inspect(Call call) {
     String name = call.variable("id");
     StoredVolumes stored = new StoredVolumes(access);
     return own(call)
-        .thenApply(
-            own -> {
-              if (own != null) {
-                return Answers.json(stored.withStatus(own, stored.here(name)));
-              }
-              io.swarm4j.model.Volume found = stored.find(name);
-              if (found == null) {
-                throw missing(name);
-              }
-              return Answers.json(stored.write(found, name));
-            });
+        .thenApply(own -> {
+          if (own != null) {
+            return Answers.json(stored.withStatus(own, stored.here(name)));
+          }
+          io.swarm4j.model.Volume found = stored.find(name);
+          if (found == null) {
+            throw missing(name);
+          }
+          return Answers.json(stored.write(found, name));
+        });
   }
 
   /**
@@ -193,21 +187,19 @@ public final class VolumeRoutes {
     if (engine == null) {
       return volumes()
           .list()
-          .thenApply(
-              all ->
-                  all.stream()
-                      .filter(each -> each.name().equals(name))
-                      .findAny()
-                      .map(VolumeRoutes::write)
-                      .orElse(null));
+          .thenApply(all ->
+              all.stream()
+                  .filter(each -> each.name().equals(name))
+                  .findAny()
+                  .map(VolumeRoutes::write)
+                  .orElse(null));
     }
     return engine
         .answer(call)
-        .thenApply(
-            answer ->
-                answer instanceof Response.Whole whole && whole.status() == 200
-                    ? Json.object(whole.body())
-                    : null);
+        .thenApply(answer ->
+            answer instanceof Response.Whole whole && whole.status() == 200
+                ? Json.object(whole.body())
+                : null);
   }
 
   /**
@@ -222,23 +214,22 @@ public final class VolumeRoutes {
       stored.requireUnused(here);
     }
     return removeOwn(call)
-        .thenCompose(
-            answer -> {
-              if (answer.status() != 204 && answer.status() != 404) {
-                return CompletableFuture.completedFuture(answer);
-              }
-              // A worker cannot release a volume, but can stop waiting for one that is missing.
-              boolean wasAwaited = VolumeProtection.removed(access, name);
-              io.swarm4j.model.Volume meant = answer.status() == 204 ? here : stored.find(name);
-              if (answer.status() == 404
-                  && meant == null
-                  && !wasAwaited
-                  && !call.query().flag("force")) {
-                throw missing(name);
-              }
-              return call.asCaller(() -> stored.release(meant))
-                  .thenApply(released -> Answers.noContent());
-            });
+        .thenCompose(answer -> {
+          if (answer.status() != 204 && answer.status() != 404) {
+            return CompletableFuture.completedFuture(answer);
+          }
+          // A worker cannot release a volume, but can stop waiting for one that is missing.
+          boolean wasAwaited = VolumeProtection.removed(access, name);
+          io.swarm4j.model.Volume meant = answer.status() == 204 ? here : stored.find(name);
+          if (answer.status() == 404
+              && meant == null
+              && !wasAwaited
+              && !call.query().flag("force")) {
+            throw missing(name);
+          }
+          return call.asCaller(() -> stored.release(meant))
+              .thenApply(released -> Answers.noContent());
+        });
   }
 
   /**
@@ -254,11 +245,10 @@ public final class VolumeRoutes {
     // Only a forced removal gets rid of a volume whose plugin fails.
     return engine
         .answer(call.with(call.request().withParameter("force", null)))
-        .thenCompose(
-            answer ->
-                answer.status() >= 500 && call.query().flag("force")
-                    ? engine.answer(call)
-                    : CompletableFuture.completedFuture(answer));
+        .thenCompose(answer ->
+            answer.status() >= 500 && call.query().flag("force")
+                ? engine.answer(call)
+                : CompletableFuture.completedFuture(answer));
   }
 
   private static ApiException missing(String name) {
@@ -284,29 +274,27 @@ public final class VolumeRoutes {
             : CompletableFuture.completedFuture(List.of());
     Set<String> used = access.isOutsideSwarm() ? Set.of() : uses().keySet();
     return unwanted
-        .thenCompose(
-            found ->
-                found.stream().allMatch(each -> used.contains(each.name()))
-                    ? CompletableFuture.completedFuture(found)
-                    // This fails on a worker that does not know its tasks yet.
-                    : Access.host(access.local()).state().caughtUp().thenApply(current -> found))
-        .thenCompose(
-            found -> {
-              CompletionStage<ArrayNode> removed = CompletableFuture.completedFuture(Json.array());
-              for (Volume each : found) {
-                if (used.contains(each.name())) {
-                  continue;
-                }
-                if (protection.covers(each.name())) {
-                  kept.add(each.name());
-                } else {
-                  removed =
-                      removed.thenCompose(
-                          names -> call.asCaller(() -> removeIfUnused(each.name(), names)));
-                }
-              }
-              return removed;
-            })
+        .thenCompose(found ->
+            found.stream().allMatch(each -> used.contains(each.name()))
+                ? CompletableFuture.completedFuture(found)
+                // This fails on a worker that does not know its tasks yet.
+                : Access.host(access.local()).state().caughtUp().thenApply(current -> found))
+        .thenCompose(found -> {
+          CompletionStage<ArrayNode> removed = CompletableFuture.completedFuture(Json.array());
+          for (Volume each : found) {
+            if (used.contains(each.name())) {
+              continue;
+            }
+            if (protection.covers(each.name())) {
+              kept.add(each.name());
+            } else {
+              removed =
+                  removed.thenCompose(
+                      names -> call.asCaller(() -> removeIfUnused(each.name(), names)));
+            }
+          }
+          return removed;
+        })
         .thenApply(names -> VolumeProtection.report(call, names, 0, kept));
   }
 
@@ -318,12 +306,11 @@ public final class VolumeRoutes {
     return volumes()
         .remove(name)
         .thenApply(done -> done ? removed.add(name) : removed)
-        .exceptionally(
-            failure -> {
-              if (Failures.cause(failure) instanceof ConflictException) {
-                return removed;
-              }
-              throw new CompletionException(Failures.cause(failure));
-            });
+        .exceptionally(failure -> {
+          if (Failures.cause(failure) instanceof ConflictException) {
+            return removed;
+          }
+          throw new CompletionException(Failures.cause(failure));
+        });
   }
 }

@@ -48,10 +48,8 @@ record FormerStates(Path directory, List<String> files) {
     }
     // Both names exist only if an earlier version has created a new state after a crash in a move.
     if (files.stream()
-        .noneMatch(
-            name ->
-                Files.exists(directory.resolve(name))
-                    && Files.exists(unfinished().resolve(name)))) {
+        .noneMatch(name ->
+            Files.exists(directory.resolve(name)) && Files.exists(unfinished().resolve(name)))) {
       for (String name : files) {
         if (Files.exists(directory.resolve(name))) {
           Files.move(directory.resolve(name), unfinished().resolve(name));

@@ -85,11 +85,10 @@ public record HostAddresses(
     return lines.stream()
         .map(line -> line.strip().split(" +", -1))
         .filter(columns -> (Long.parseLong(columns[4], 16) & UNSTABLE) != 0)
-        .map(
-            columns ->
-                new Ip(
-                    Long.parseUnsignedLong(columns[0], 0, 16, 16),
-                    Long.parseUnsignedLong(columns[0], 16, 32, 16)))
+        .map(columns ->
+            new Ip(
+                Long.parseUnsignedLong(columns[0], 0, 16, 16),
+                Long.parseUnsignedLong(columns[0], 16, 32, 16)))
         .collect(Collectors.toSet());
   }
 

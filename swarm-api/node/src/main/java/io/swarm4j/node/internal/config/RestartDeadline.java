@@ -71,10 +71,9 @@ public final class RestartDeadline {
   /** Returns the rest of the wait, or an empty result if there is no deadline. */
   public Optional<Duration> remaining() {
     return left()
-        .map(
-            left ->
-                Collections.min(
-                    List.of(RestartNotice.MAX_WAIT, Collections.max(List.of(SHORTEST, left)))));
+        .map(left ->
+            Collections.min(
+                List.of(RestartNotice.MAX_WAIT, Collections.max(List.of(SHORTEST, left)))));
   }
 
   /** Returns the rest of the wait. Without a deadline, the given wait begins now. */

@@ -132,13 +132,12 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
     CompletableFuture<Host> wait = new CompletableFuture<>();
     waits.add(wait);
     Timer limit = loop.schedule(LIMIT, () -> wait.completeExceptionally(absence.get()));
-    return wait.whenComplete(
-        (found, failure) -> {
-          limit.cancel();
-          synchronized (this) {
-            waits.removeIf(CompletableFuture::isDone);
-          }
-        });
+    return wait.whenComplete((found, failure) -> {
+      limit.cancel();
+      synchronized (this) {
+        waits.removeIf(CompletableFuture::isDone);
+      }
+    });
   }
 
   private Host require() {

@@ -29,15 +29,14 @@ public record GrpcLeaderLink(LeaderCalls calls) implements LeaderLink {
             write.busyJobs());
     CompletionStage<WriteOutcome> call = calls.write(request, limit);
     CompletableFuture<LeaderLink.Outcome> answer = new CompletableFuture<>();
-    call.whenComplete(
-        (outcome, failure) -> {
-          if (failure == null) {
-            answer.complete(
-                new LeaderLink.Outcome(outcome.committed(), outcome.newest(), outcome.refusal()));
-          } else {
-            answer.completeExceptionally(Failures.cause(failure));
-          }
-        });
+    call.whenComplete((outcome, failure) -> {
+      if (failure == null) {
+        answer.complete(
+            new LeaderLink.Outcome(outcome.committed(), outcome.newest(), outcome.refusal()));
+      } else {
+        answer.completeExceptionally(Failures.cause(failure));
+      }
+    });
     var unused =
         answer.whenComplete((outcome, failure) -> call.toCompletableFuture().cancel(false));
     return answer;

@@ -101,10 +101,9 @@ public final class DataPlanes {
     NodeNetwork own = settings.runtime().network();
     if (own != null) {
       familyProblem(dataPath(nodeAddress(own, settings), settings), ipVersions)
-          .ifPresent(
-              problem -> {
-                throw new ConflictException(problem);
-              });
+          .ifPresent(problem -> {
+            throw new ConflictException(problem);
+          });
     }
   }
 
@@ -228,13 +227,11 @@ public final class DataPlanes {
    */
   public static void requireReachable(NodeSettings settings, List<HostPort> managers) {
     loopbackProblem(settings)
-        .filter(
-            problem ->
-                managers.stream().map(HostPort::host).noneMatch(AddressSelection::isLoopback))
-        .ifPresent(
-            problem -> {
-              throw new ConflictException(problem);
-            });
+        .filter(problem ->
+            managers.stream().map(HostPort::host).noneMatch(AddressSelection::isLoopback))
+        .ifPresent(problem -> {
+          throw new ConflictException(problem);
+        });
   }
 
   /**
@@ -249,12 +246,11 @@ public final class DataPlanes {
     String node = own.address().isEmpty() ? Advertised.address(settings, 0).host() : own.address();
     return Optional.of(Objects.requireNonNullElse(settings.dataAddress(), node))
         .filter(AddressSelection::isLoopback)
-        .map(
-            address ->
-                "node "
-                    + settings.hostname()
-                    + " advertises "
-                    + address
-                    + " for the kernel's data plane, which other machines cannot reach; give the host an IPv4 address or an IPv6 address, and name it in the setting advertise or data-path-addr");
+        .map(address ->
+            "node "
+                + settings.hostname()
+                + " advertises "
+                + address
+                + " for the kernel's data plane, which other machines cannot reach; give the host an IPv4 address or an IPv6 address, and name it in the setting advertise or data-path-addr");
   }
 }

@@ -74,10 +74,9 @@ public final class FailoverSettings implements Reconciler {
     Duration present = state.cluster().spec().failover();
     List<Node> concerned =
         state.nodes().stream()
-            .filter(
-                node ->
-                    settingOf(node) != null
-                        || (isManager(node) && node.status().state() == NodeState.READY))
+            .filter(node ->
+                settingOf(node) != null
+                    || (isManager(node) && node.status().state() == NodeState.READY))
             .toList();
     if (concerned.stream().allMatch(node -> Objects.equals(settingOf(node), present))) {
       return "";

@@ -98,33 +98,30 @@ public final class JoinService {
     String address = HostPort.parse(claim.address()).toString();
     return manager
         .control()
-        .submit(
-            tx ->
-                Optional.ofNullable(
-                    MemberReplacement.claim(
-                        tx,
-                        members,
-                        address,
-                        hostname,
-                        spec -> newNode(tx, hostname, Departures.afterRestart(spec), address))))
-        .thenCompose(
-            node ->
-                node.isEmpty()
-                    ? CompletableFuture.completedFuture(null)
-                    : admission(node.get(), claim.request(), node.get().spec().availability()));
+        .submit(tx ->
+            Optional.ofNullable(
+                MemberReplacement.claim(
+                    tx,
+                    members,
+                    address,
+                    hostname,
+                    spec -> newNode(tx, hostname, Departures.afterRestart(spec), address))))
+        .thenCompose(node ->
+            node.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : admission(node.get(), claim.request(), node.get().spec().availability()));
   }
 
   private CompletionStage<Admission> admission(
       Node node, Payload request, Availability availability) {
     return certify(node, request.bytes())
-        .thenApply(
-            certified ->
-                new Admission(
-                    certified,
-                    node.status().address(),
-                    managers(view()),
-                    availability,
-                    DataPlanes.ipVersions(view(), node.id())));
+        .thenApply(certified ->
+            new Admission(
+                certified,
+                node.status().address(),
+                managers(view()),
+                availability,
+                DataPlanes.ipVersions(view(), node.id())));
   }
 
   private Node admit(Transaction tx, JoinRequest request) {
@@ -205,12 +202,11 @@ public final class JoinService {
     String roots = Certificates.pem(SwarmAuthority.trust(authority(view)).roots());
     return issuer
         .issue(request, identity, view.cluster().spec().certificateExpiry())
-        .thenApply(
-            chain ->
-                new Certified(
-                    Certificates.pem(chain),
-                    roots,
-                    node.role() == NodeRole.MANAGER ? group.get() : null));
+        .thenApply(chain ->
+            new Certified(
+                Certificates.pem(chain),
+                roots,
+                node.role() == NodeRole.MANAGER ? group.get() : null));
   }
 
   private State view() {

@@ -174,11 +174,10 @@ public final class ManagerGroup {
         new MisplacedPeers(own.credentials().identity().cluster(), settings.time());
     memory
         .peers()
-        .forEach(
-            (id, peer) -> {
-              misplaced.expectAt(NodeId.parse(id), peer);
-              addresses.put(id, HostPort.parse(peer).unresolved());
-            });
+        .forEach((id, peer) -> {
+          misplaced.expectAt(NodeId.parse(id), peer);
+          addresses.put(id, HostPort.parse(peer).unresolved());
+        });
     addresses.put(id(own), address.unresolved());
     MissingKeys missing = new MissingKeys();
     RaftPeerAuthorizer authorizer = new RaftPeerAuthorizer();
@@ -524,14 +523,13 @@ public final class ManagerGroup {
   public CompletionStage<Void> remove(NodeId manager) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     log.remove(manager.toString())
-        .whenComplete(
-            (gone, failure) -> {
-              if (failure == null || Failures.cause(failure) instanceof NotFoundException) {
-                done.complete(null);
-              } else {
-                done.completeExceptionally(Failures.cause(failure));
-              }
-            });
+        .whenComplete((gone, failure) -> {
+          if (failure == null || Failures.cause(failure) instanceof NotFoundException) {
+            done.complete(null);
+          } else {
+            done.completeExceptionally(Failures.cause(failure));
+          }
+        });
     return done;
   }
 }

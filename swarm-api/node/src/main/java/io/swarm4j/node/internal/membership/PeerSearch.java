@@ -136,16 +136,15 @@ public final class PeerSearch {
   private void call(HostPort address, ManageRequest here) {
     client
         .call(address, NodeProtocol.LOCATE, here, LIMIT)
-        .whenComplete(
-            (answer, failure) -> {
-              calling.remove(address);
-              if (failure != null) {
-                rivals.callFailed(address, failure);
-              } else if (leaderless.getAsBoolean()) {
-                answer.others().forEach(HostPort::parse);
-                known.refer(answer.others());
-              }
-            });
+        .whenComplete((answer, failure) -> {
+          calling.remove(address);
+          if (failure != null) {
+            rivals.callFailed(address, failure);
+          } else if (leaderless.getAsBoolean()) {
+            answer.others().forEach(HostPort::parse);
+            known.refer(answer.others());
+          }
+        });
   }
 
   /**
@@ -175,10 +174,9 @@ public final class PeerSearch {
   public CompletionStage<Boolean> hasLeft(NodeId manager, String former, ManageRequest now) {
     return client
         .call(manager, HostPort.parse(former), NodeProtocol.LOCATE, own.get(), LIMIT)
-        .handle(
-            (answer, failure) ->
-                failure == null
-                    ? now.equals(new ManageRequest(answer.address(), answer.raft()))
-                    : Failures.cause(failure) instanceof Refusal refusal && refusal.isTransient());
+        .handle((answer, failure) ->
+            failure == null
+                ? now.equals(new ManageRequest(answer.address(), answer.raft()))
+                : Failures.cause(failure) instanceof Refusal refusal && refusal.isTransient());
   }
 }

@@ -74,12 +74,11 @@ public final class Renewal implements AutoCloseable {
    * from any thread.
    */
   public void start() {
-    loop.execute(
-        () -> {
-          if (next == Timer.NONE) {
-            plan();
-          }
-        });
+    loop.execute(() -> {
+      if (next == Timer.NONE) {
+        plan();
+      }
+    });
   }
 
   /**
@@ -113,20 +112,18 @@ public final class Renewal implements AutoCloseable {
     RenewRequest request = new RenewRequest(new Payload(CertificateAuthority.request(pair)));
     requestCertificate
         .apply(request)
-        .whenComplete(
-            (certified, failure) ->
-                loop.execute(
-                    () -> {
-                      underWay = false;
-                      if (closed) {
-                        return;
-                      }
-                      if (failure == null) {
-                        take(pair, certified);
-                      } else {
-                        failed(Failures.cause(failure));
-                      }
-                    }));
+        .whenComplete((certified, failure) ->
+            loop.execute(() -> {
+              underWay = false;
+              if (closed) {
+                return;
+              }
+              if (failure == null) {
+                take(pair, certified);
+              } else {
+                failed(Failures.cause(failure));
+              }
+            }));
   }
 
   private void take(KeyPair pair, Certified certified) {
@@ -158,10 +155,9 @@ public final class Renewal implements AutoCloseable {
 
   @Override
   public void close() {
-    loop.execute(
-        () -> {
-          closed = true;
-          next.cancel();
-        });
+    loop.execute(() -> {
+      closed = true;
+      next.cancel();
+    });
   }
 }

@@ -155,10 +155,9 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
                 .sorted(NetworkStateReceiver.TASKS_LAST)
                 .toList());
     return IntStream.range(0, parts.size())
-        .<FromManager>mapToObj(
-            i ->
-                new Reachable(
-                    table.view().revision(), true, i + 1 < parts.size(), parts.get(i), List.of()))
+        .<FromManager>mapToObj(i ->
+            new Reachable(
+                table.view().revision(), true, i + 1 < parts.size(), parts.get(i), List.of()))
         .toList();
   }
 

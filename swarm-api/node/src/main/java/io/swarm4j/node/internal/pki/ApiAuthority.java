@@ -76,11 +76,9 @@ public record ApiAuthority(ClientAuthority stored, Time time) {
   public X509Certificate server(PublicKey key, Collection<String> hosts, Instant end) {
     List<GeneralName> names =
         hosts.stream()
-            .map(
-                host ->
-                    new GeneralName(
-                        IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName,
-                        host))
+            .map(host ->
+                new GeneralName(
+                    IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
             .toList();
     return sign(SERVER, key, end, KeyPurposeId.id_kp_serverAuth, names);
   }

@@ -79,12 +79,11 @@ public final class AutolockReconciler {
     if (!current) {
       barrier
           .get()
-          .whenComplete(
-              (done, behind) -> {
-                if (behind == null) {
-                  manager.loop().execute(this::caughtUp);
-                }
-              });
+          .whenComplete((done, behind) -> {
+            if (behind == null) {
+              manager.loop().execute(this::caughtUp);
+            }
+          });
     }
   }
 
@@ -131,11 +130,10 @@ public final class AutolockReconciler {
     CompletableFuture<Void> applied = new CompletableFuture<>();
     manager
         .loop()
-        .execute(
-            () -> {
-              awaitedKeys.put(applied, key);
-              notifyWaiters();
-            });
+        .execute(() -> {
+          awaitedKeys.put(applied, key);
+          notifyWaiters();
+        });
     await(
         applied,
         "this manager's files do not have the current unlock key yet; keep the former key");
@@ -143,12 +141,11 @@ public final class AutolockReconciler {
   }
 
   private void notifyWaiters() {
-    awaitedKeys.forEach(
-        (applied, key) -> {
-          if (key.equals(settledOn)) {
-            Callbacks.whenComplete(afterChange, (done, failure) -> applied.complete(null));
-          }
-        });
+    awaitedKeys.forEach((applied, key) -> {
+      if (key.equals(settledOn)) {
+        Callbacks.whenComplete(afterChange, (done, failure) -> applied.complete(null));
+      }
+    });
     awaitedKeys.keySet().removeIf(CompletableFuture::isDone);
   }
 

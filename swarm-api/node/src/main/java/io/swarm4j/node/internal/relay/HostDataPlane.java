@@ -297,11 +297,10 @@ public final class HostDataPlane implements AutoCloseable {
    * can take over.
    */
   public void release() {
-    loop.execute(
-        () -> {
-          plane.close();
-          plane = planes.get();
-        });
+    loop.execute(() -> {
+      plane.close();
+      plane = planes.get();
+    });
   }
 
   private void check() {

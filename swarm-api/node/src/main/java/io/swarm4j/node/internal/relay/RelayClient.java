@@ -98,14 +98,13 @@ final class RelayClient implements AutoCloseable {
   void listen(Set<Place> places) {
     mirrors
         .values()
-        .removeIf(
-            mirror -> {
-              boolean gone = !places.contains(mirror.place);
-              if (gone) {
-                mirror.end();
-              }
-              return gone;
-            });
+        .removeIf(mirror -> {
+          boolean gone = !places.contains(mirror.place);
+          if (gone) {
+            mirror.end();
+          }
+          return gone;
+        });
     peers.call(places.stream().map(Place::peer).collect(Collectors.toSet()));
     for (Place place : places) {
       if (!mirrors.containsKey(place)) {
@@ -228,12 +227,11 @@ final class RelayClient implements AutoCloseable {
       Channel opened = binding.channel();
       listener = opened;
       var unused =
-          binding.addListener(
-              done -> {
-                if (!done.isSuccess()) {
-                  loop.execute(() -> unbound(opened, done.cause()));
-                }
-              });
+          binding.addListener(done -> {
+            if (!done.isSuccess()) {
+              loop.execute(() -> unbound(opened, done.cause()));
+            }
+          });
     }
 
     private void unbound(Channel failed, Throwable cause) {

@@ -118,16 +118,15 @@ final class RelayPeers implements AutoCloseable {
     boolean renewed = !present.equals(used);
     used = present;
     Map.copyOf(channels)
-        .forEach(
-            (peer, channel) -> {
-              if (renewed || RatisInternals.resolve().hasPanicked(channel)) {
-                end(channels.put(peer, connect(peer)));
-                replaced.accept(peer);
-              } else {
-                // Resets gRPC's reconnect backoff, which would otherwise grow to minutes.
-                channel.resetConnectBackoff();
-              }
-            });
+        .forEach((peer, channel) -> {
+          if (renewed || RatisInternals.resolve().hasPanicked(channel)) {
+            end(channels.put(peer, connect(peer)));
+            replaced.accept(peer);
+          } else {
+            // Resets gRPC's reconnect backoff, which would otherwise grow to minutes.
+            channel.resetConnectBackoff();
+          }
+        });
   }
 
   private void end(@Nullable ManagedChannel channel) {

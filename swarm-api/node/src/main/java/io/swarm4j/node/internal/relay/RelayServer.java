@@ -223,22 +223,21 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
     void open(ChannelFuture connecting) {
       Channel opened = connecting.channel();
       var unused =
-          connecting.addListener(
-              done -> {
-                if (!done.isSuccess()) {
-                  close(Status.UNAVAILABLE.withDescription(String.valueOf(done.cause())));
-                } else if (closed || probe) {
-                  close(Status.OK);
-                  RelayedConnection.close(opened);
-                } else {
-                  RelayedConnection begun = new RelayedConnection(opened, this);
-                  relayed = begun;
-                  // The headers tell the caller that the task has accepted the connection.
-                  call.sendHeaders(new Metadata());
-                  opened.pipeline().addLast(begun);
-                  begun.begin();
-                }
-              });
+          connecting.addListener(done -> {
+            if (!done.isSuccess()) {
+              close(Status.UNAVAILABLE.withDescription(String.valueOf(done.cause())));
+            } else if (closed || probe) {
+              close(Status.OK);
+              RelayedConnection.close(opened);
+            } else {
+              RelayedConnection begun = new RelayedConnection(opened, this);
+              relayed = begun;
+              // The headers tell the caller that the task has accepted the connection.
+              call.sendHeaders(new Metadata());
+              opened.pipeline().addLast(begun);
+              begun.begin();
+            }
+          });
     }
 
     /** Runs an action on the socket's event loop, to which the state of this call is confined. */
@@ -255,22 +254,20 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
 
     @Override
     public void onMessage(byte[] message) {
-      onLoop(
-          () -> {
-            if (relayed != null) {
-              relayed.onRemoteData(message);
-            }
-          });
+      onLoop(() -> {
+        if (relayed != null) {
+          relayed.onRemoteData(message);
+        }
+      });
     }
 
     @Override
     public void onReady() {
-      onLoop(
-          () -> {
-            if (relayed != null) {
-              relayed.ready();
-            }
-          });
+      onLoop(() -> {
+        if (relayed != null) {
+          relayed.ready();
+        }
+      });
     }
 
     @Override
@@ -280,13 +277,12 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
 
     @Override
     public void onComplete() {
-      onLoop(
-          () -> {
-            closed = true;
-            if (relayed != null) {
-              relayed.ended(false);
-            }
-          });
+      onLoop(() -> {
+        closed = true;
+        if (relayed != null) {
+          relayed.ended(false);
+        }
+      });
     }
 
     @Override

@@ -125,14 +125,13 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
     var unused =
         socket
             .writeAndFlush(Unpooled.wrappedBuffer(data))
-            .addListener(
-                written -> {
-                  unwritten--;
-                  if (written.isSuccess() && !over) {
-                    call.request();
-                    shutdownOutputIfFlushed();
-                  }
-                });
+            .addListener(written -> {
+              unwritten--;
+              if (written.isSuccess() && !over) {
+                call.request();
+                shutdownOutputIfFlushed();
+              }
+            });
   }
 
   /**

@@ -66,9 +66,8 @@ public final class AuditCalls {
             NodeProtocol.AUDIT,
             new AuditRequest(),
             limit)
-        .handle(
-            (part, failure) ->
-                failure == null ? new Answer(part, null) : silent(manager, why(failure)));
+        .handle((part, failure) ->
+            failure == null ? new Answer(part, null) : silent(manager, why(failure)));
   }
 
   private static String why(Throwable failure) {

@@ -44,11 +44,10 @@ public final class EarlyCalls {
     CompletableFuture<@Nullable Void> call = new CompletableFuture<>();
     manager
         .loop()
-        .execute(
-            () -> {
-              waiting.add(call);
-              poll();
-            });
+        .execute(() -> {
+          waiting.add(call);
+          poll();
+        });
     Context.current()
         .addListener(
             ended -> {

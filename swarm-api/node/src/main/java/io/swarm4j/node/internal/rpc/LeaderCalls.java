@@ -137,16 +137,14 @@ public final class LeaderCalls implements AutoCloseable {
   public void ledBy(String address) {
     managers.leads(address);
     HostPort leader = HostPort.parse(address);
-    loop.execute(
-        () -> {
-          asking.forEach(
-              (attempt, asked) -> {
-                if (!asked.equals(leader)) {
-                  attempt.abandonSoon();
-                }
-              });
-          List.copyOf(pausing).forEach(Attempt::round);
-        });
+    loop.execute(() -> {
+      asking.forEach((attempt, asked) -> {
+        if (!asked.equals(leader)) {
+          attempt.abandonSoon();
+        }
+      });
+      List.copyOf(pausing).forEach(Attempt::round);
+    });
   }
 
   public boolean isClosed() {
@@ -226,11 +224,10 @@ public final class LeaderCalls implements AutoCloseable {
       CompletableFuture<A> call = oneTry.apply(asked).toCompletableFuture();
       open.add(call);
       var unused =
-          call.whenComplete(
-              (value, failure) -> {
-                open.remove(call);
-                loop.execute(() -> end(present, () -> answered(asked, value, failure)));
-              });
+          call.whenComplete((value, failure) -> {
+            open.remove(call);
+            loop.execute(() -> end(present, () -> answered(asked, value, failure)));
+          });
       if (answer.isDone()) {
         call.cancel(false);
       }

@@ -266,14 +266,13 @@ public final class ManagerClient implements AutoCloseable {
           }
         });
     var unused =
-        answer.whenComplete(
-            (value, failure) -> {
-              // Cancels an abandoned call that is not connected yet, because gRPC would otherwise
-              // still send the request once the connection is made.
-              if (answer.isCancelled() && channel.getState(false) != ConnectivityState.READY) {
-                call.cancel("the caller no longer waits", null);
-              }
-            });
+        answer.whenComplete((value, failure) -> {
+          // Cancels an abandoned call that is not connected yet, because gRPC would otherwise
+          // still send the request once the connection is made.
+          if (answer.isCancelled() && channel.getState(false) != ConnectivityState.READY) {
+            call.cancel("the caller no longer waits", null);
+          }
+        });
     return answer;
   }
 

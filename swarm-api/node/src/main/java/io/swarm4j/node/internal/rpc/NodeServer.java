@@ -225,25 +225,23 @@ public final class NodeServer implements AutoCloseable {
 
   private static <Q, A> ServerCallHandler<Q, A> unary(
       Function<Q, CompletionStage<A>> answer, Calls calls) {
-    return ServerCalls.asyncUnaryCall(
-        (request, response) -> {
-          CompletionStage<A> stage;
-          try {
-            stage = answer.apply(request);
-          } catch (RuntimeException refused) {
-            response.onError(GrpcErrors.of(refused).asRuntimeException(calls.trailers()));
-            return;
-          }
-          stage.whenComplete(
-              (value, failure) -> {
-                if (failure != null) {
-                  response.onError(GrpcErrors.of(failure).asRuntimeException(calls.trailers()));
-                } else {
-                  response.onNext(value);
-                  response.onCompleted();
-                }
-              });
-        });
+    return ServerCalls.asyncUnaryCall((request, response) -> {
+      CompletionStage<A> stage;
+      try {
+        stage = answer.apply(request);
+      } catch (RuntimeException refused) {
+        response.onError(GrpcErrors.of(refused).asRuntimeException(calls.trailers()));
+        return;
+      }
+      stage.whenComplete((value, failure) -> {
+        if (failure != null) {
+          response.onError(GrpcErrors.of(failure).asRuntimeException(calls.trailers()));
+        } else {
+          response.onNext(value);
+          response.onCompleted();
+        }
+      });
+    });
   }
 
   /** Returns the port on which this server listens. */

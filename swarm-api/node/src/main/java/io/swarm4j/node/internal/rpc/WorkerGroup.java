@@ -235,17 +235,16 @@ public final class WorkerGroup {
   public synchronized Optional<Difference> conflict() {
     return Optional.ofNullable(conflict)
         .filter(last -> last.at().plus(PATIENCE).isAfter(MonotonicTime.now(loop)))
-        .map(
-            last ->
-                new Difference(
-                    "manager at " + last.manager(),
-                    "",
-                    "it belongs to a second swarm with the same id, in the Raft group "
-                        + last.group()
-                        + ". This worker follows that swarm only if its own shows no leader for "
-                        + PATIENCE.toSeconds()
-                        + " s",
-                    "stop one of the two swarms; see docs/recovery.md#a-restored-and-the-original-swarm-meet"));
+        .map(last ->
+            new Difference(
+                "manager at " + last.manager(),
+                "",
+                "it belongs to a second swarm with the same id, in the Raft group "
+                    + last.group()
+                    + ". This worker follows that swarm only if its own shows no leader for "
+                    + PATIENCE.toSeconds()
+                    + " s",
+                "stop one of the two swarms; see docs/recovery.md#a-restored-and-the-original-swarm-meet"));
   }
 
   private synchronized void askAll() {

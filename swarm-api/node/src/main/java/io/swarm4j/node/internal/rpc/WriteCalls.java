@@ -104,12 +104,11 @@ final class WriteCalls implements ServerCallHandler<WriteBatch, WriteReplies> {
         handler
             .apply(
                 NodeProtocol.WRITE.parseRequest(RecordMarshaller.streamOf(write.request().bytes())))
-            .whenComplete(
-                (outcome, failure) ->
-                    reply(
-                        failure == null
-                            ? new WriteReply(id, outcome, Status.Code.OK.value(), null, null)
-                            : failed(id, GrpcErrors.of(failure))));
+            .whenComplete((outcome, failure) ->
+                reply(
+                    failure == null
+                        ? new WriteReply(id, outcome, Status.Code.OK.value(), null, null)
+                        : failed(id, GrpcErrors.of(failure))));
       } catch (StatusRuntimeException unreadable) {
         reply(failed(id, unreadable.getStatus()));
       } catch (RuntimeException refused) {

@@ -207,11 +207,10 @@ final class WriteStream {
 
     @Override
     public void onMessage(WriteReplies message) {
-      loop.execute(
-          () -> {
-            message.replies().forEach(this::answer);
-            flush();
-          });
+      loop.execute(() -> {
+        message.replies().forEach(this::answer);
+        flush();
+      });
     }
 
     private void answer(WriteReply reply) {

@@ -21,12 +21,11 @@ class DataPlanesTest {
             .network(false)
             .managers(1)
             .workers(0)
-            .runtime(
-                (node, time, loop) -> {
-                  SimulatedRuntime runtime = SimulatedRuntime.instant(loop, time.newChance());
-                  runtime.describeAs(runtime.describe().withDataPathAddress("fd00::1"));
-                  return runtime;
-                })
+            .runtime((node, time, loop) -> {
+              SimulatedRuntime runtime = SimulatedRuntime.instant(loop, time.newChance());
+              runtime.describeAs(runtime.describe().withDataPathAddress("fd00::1"));
+              return runtime;
+            })
             .start()) {
       View view = swarm.view();
       NodeId leader = view.nodes().get(0).id();

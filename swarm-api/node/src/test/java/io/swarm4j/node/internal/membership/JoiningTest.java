@@ -26,10 +26,9 @@ class JoiningTest {
   void aTaskGetsTheAnswerOrTheReasonThatThereIsNone() {
     assertThat(Joining.awaitForTask(CompletableFuture.completedFuture("10.0.0.7")))
         .isEqualTo("10.0.0.7");
-    assertThatThrownBy(
-            () ->
-                Joining.awaitForTask(
-                    CompletableFuture.failedFuture(new NotFoundException("no such name"))))
+    assertThatThrownBy(() ->
+            Joining.awaitForTask(
+                CompletableFuture.failedFuture(new NotFoundException("no such name"))))
         .isInstanceOf(NotFoundException.class);
   }
 }

@@ -78,12 +78,11 @@ class NetworkStatePublisherTest extends PublishedStore {
     Service web =
         Service.create(
             ids.service(), named ? spec.withTask(spec.task().withNetworks(wishes)) : spec);
-    write(
-        tx -> {
-          tx.put(new Scope(ids.scope(), Meta.NEW, scope, ScopeQuota.NONE, 1, null));
-          tx.in(scope).put(own);
-          tx.in(scope).put(web);
-        });
+    write(tx -> {
+      tx.put(new Scope(ids.scope(), Meta.NEW, scope, ScopeQuota.NONE, 1, null));
+      tx.in(scope).put(own);
+      tx.in(scope).put(web);
+    });
     return task(web, node, own);
   }
 
@@ -192,13 +191,11 @@ class NetworkStatePublisherTest extends PublishedStore {
 
   @Test
   void userSpaceWorkerReceivesTheStateOnlyOnceItHasARelay() {
-    write(
-        tx ->
-            tx.put(
-                tx.cluster()
-                    .withSpec(
-                        ClusterSpec.DEFAULT.withAddressPools(
-                            List.of(Subnet.parse("127.64.0.0/17"))))));
+    write(tx ->
+        tx.put(
+            tx.cluster()
+                .withSpec(
+                    ClusterSpec.DEFAULT.withAddressPools(List.of(Subnet.parse("127.64.0.0/17"))))));
     said.clear();
     session.connect();
     service("shop", front, 8080);

@@ -51,11 +51,10 @@ class NetworkSubscriptionTest extends PublishedStore {
 
   private List<Node> nodes(int count) {
     List<Node> nodes = IntStream.range(0, count).mapToObj(i -> node("w" + i, "10.0.0.1")).toList();
-    write(
-        tx -> {
-          List.of(ingress, back).forEach(tx::put);
-          nodes.forEach(tx::put);
-        });
+    write(tx -> {
+      List.of(ingress, back).forEach(tx::put);
+      nodes.forEach(tx::put);
+    });
     return nodes;
   }
 
@@ -148,18 +147,15 @@ class NetworkSubscriptionTest extends PublishedStore {
   void moreTasksThanADictionaryOrAMessageHoldsChangeAtOnce() {
     List<Node> nodes = nodes(2);
     Task first = task(service("shop", back, 8080), nodes.get(1), back);
-    write(
-        tx -> {
-          for (int i = 0; i < 2 * NetworkMessages.OBJECTS_PER_MESSAGE; i++) {
-            tx.put(first.with().id(ids.task()).slot(new SlotKey.Numbered(i + 2)).build());
-          }
-        });
+    write(tx -> {
+      for (int i = 0; i < 2 * NetworkMessages.OBJECTS_PER_MESSAGE; i++) {
+        tx.put(first.with().id(ids.task()).slot(new SlotKey.Numbered(i + 2)).build());
+      }
+    });
     Worker worker = connect(nodes.subList(0, 1)).get(0);
 
-    write(
-        tx ->
-            List.copyOf(tx.tasks())
-                .forEach(each -> tx.put(each.withDesiredState(TaskState.SHUTDOWN))));
+    write(tx ->
+        List.copyOf(tx.tasks()).forEach(each -> tx.put(each.withDesiredState(TaskState.SHUTDOWN))));
 
     assertThat(worker.heard).hasSize(3);
     assertUpToDate(worker);
@@ -261,13 +257,11 @@ class NetworkSubscriptionTest extends PublishedStore {
     List<Node> nodes = nodes(2);
     Network secure =
         Network.create(ids.network(), NetworkSpec.overlay("secure").withEncrypted(true));
-    write(
-        tx -> {
-          tx.put(secure);
-          tx.put(
-              tx.cluster()
-                  .withOverlayKeys(List.of(new OverlayKey(1, Payload.of("key"), time.now()))));
-        });
+    write(tx -> {
+      tx.put(secure);
+      tx.put(
+          tx.cluster().withOverlayKeys(List.of(new OverlayKey(1, Payload.of("key"), time.now()))));
+    });
     List<Worker> workers = connect(nodes);
 
     Task task = task(service("vault", secure, 0), nodes.get(0), secure);
@@ -321,34 +315,29 @@ class NetworkSubscriptionTest extends PublishedStore {
       case 3 -> mark(node, any(List.of(NodeState.values()), chance));
       case 4 -> {
         Endpoint open = new Endpoint(List.of(PortSpec.ingress(8080, 80)), List.of());
-        write(
-            tx ->
-                tx.put(
-                    service.withEndpoint(
-                        service.endpoint().ports().isEmpty() ? open : Endpoint.NONE)));
+        write(tx ->
+            tx.put(
+                service.withEndpoint(service.endpoint().ports().isEmpty() ? open : Endpoint.NONE)));
       }
       case 5 -> {
         String anew = any(List.of("ingress", "back", "front", "side"), chance);
-        write(
-            tx -> {
-              Stream.ofNullable(tx.networkNamed(anew)).forEach(old -> tx.delete(old.id()));
-              tx.put(network(anew));
-            });
+        write(tx -> {
+          Stream.ofNullable(tx.networkNamed(anew)).forEach(old -> tx.delete(old.id()));
+          tx.put(network(anew));
+        });
       }
       case 6 -> {
-        write(
-            tx -> {
-              tasks.forEach(task -> tx.delete(task.id()));
-              tx.delete(service.id());
-            });
+        write(tx -> {
+          tasks.forEach(task -> tx.delete(task.id()));
+          tx.delete(service.id());
+        });
         service(service.name(), network, 0);
       }
       case 7 ->
-          write(
-              tx ->
-                  tasks.stream()
-                      .limit(3)
-                      .forEach(task -> tx.put(task.withDesiredState(TaskState.SHUTDOWN))));
+          write(tx ->
+              tasks.stream()
+                  .limit(3)
+                  .forEach(task -> tx.put(task.withDesiredState(TaskState.SHUTDOWN))));
       default -> task(service, node, network);
     }
   }

@@ -116,12 +116,11 @@ public abstract class PublishedStore {
   }
 
   void write(Consumer<StoreTransaction> change) {
-    loop.execute(
-        () -> {
-          StoreTransaction tx = store.begin();
-          change.accept(tx);
-          store.commit(tx);
-        });
+    loop.execute(() -> {
+      StoreTransaction tx = store.begin();
+      change.accept(tx);
+      store.commit(tx);
+    });
     time.settle();
   }
 
@@ -167,10 +166,9 @@ public abstract class PublishedStore {
   }
 
   void end(Task task) {
-    write(
-        tx ->
-            tx.put(
-                tx.task(task.id())
-                    .withStatus(TaskStatus.of(TaskState.COMPLETE, time.now(), "finished"))));
+    write(tx ->
+        tx.put(
+            tx.task(task.id())
+                .withStatus(TaskStatus.of(TaskState.COMPLETE, time.now(), "finished"))));
   }
 }

@@ -191,11 +191,10 @@ class CertificateAuthorityTest {
             pem.replace(begin, begin + "MH8A"), "damaged",
             pem.substring(0, pem.length() - 40), "truncated",
             pem.replace("EC PRIVATE", "OPENSSH PRIVATE"), "convert it to PKCS #8")
-        .forEach(
-            (text, cause) ->
-                assertThatThrownBy(() -> CertificateAuthority.of(own.certificate(), text, time))
-                    .isInstanceOf(InvalidSpecException.class)
-                    .hasMessageContaining(cause));
+        .forEach((text, cause) ->
+            assertThatThrownBy(() -> CertificateAuthority.of(own.certificate(), text, time))
+                .isInstanceOf(InvalidSpecException.class)
+                .hasMessageContaining(cause));
   }
 
   @Test

@@ -185,17 +185,16 @@ class RelayTest {
     Socket client = call();
     Socket task = own(program.accept());
     CompletableFuture<byte[]> heard =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                byte[] all = task.getInputStream().readAllBytes();
-                task.getOutputStream().write(all);
-                task.close();
-                return all;
-              } catch (IOException broken) {
-                throw new AssertionError(broken);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            byte[] all = task.getInputStream().readAllBytes();
+            task.getOutputStream().write(all);
+            task.close();
+            return all;
+          } catch (IOException broken) {
+            throw new AssertionError(broken);
+          }
+        });
 
     client.getOutputStream().write(said);
     client.shutdownOutput();

@@ -19,11 +19,10 @@ class BatchingExecutorTest {
   private final TreeSet<Instant> moments = new TreeSet<>();
 
   private void add(int number) {
-    executor.execute(
-        () -> {
-          done.add(number);
-          moments.add(time.now());
-        });
+    executor.execute(() -> {
+      done.add(number);
+      moments.add(time.now());
+    });
   }
 
   @Test

@@ -223,12 +223,11 @@ class IntrudersTest {
         new JoinRequest(token.secret(), renewal().request(), "w1\nm1 \u001b[32mready", null);
     try (GrpcEventLoops loops = new GrpcEventLoops("test-net", time);
         ManagerClient client = new ManagerClient(NodeTls.joining(token, time), loops, "")) {
-      assertThatThrownBy(
-              () ->
-                  client
-                      .call(HostPort.parse(manager.address()), NodeProtocol.JOIN, request, CALL)
-                      .toCompletableFuture()
-                      .join())
+      assertThatThrownBy(() ->
+              client
+                  .call(HostPort.parse(manager.address()), NodeProtocol.JOIN, request, CALL)
+                  .toCompletableFuture()
+                  .join())
           .hasMessageContaining("Node.hostname");
     }
   }
@@ -261,18 +260,16 @@ class IntrudersTest {
         ManagerClient client =
             new ManagerClient(NodeTls.client(() -> credentials, time), loops, "x")) {
       HostPort address = HostPort.parse(manager.address());
-      assertThatThrownBy(
-              () ->
-                  client
-                      .call(address, NodeProtocol.RENEW, renewal(), CALL)
-                      .toCompletableFuture()
-                      .join())
+      assertThatThrownBy(() ->
+              client
+                  .call(address, NodeProtocol.RENEW, renewal(), CALL)
+                  .toCompletableFuture()
+                  .join())
           .isInstanceOf(CompletionException.class)
-          .satisfies(
-              failed ->
-                  assertThat(((ManagerClient.Refusal) failed.getCause()).toException())
-                      .isInstanceOf(PermissionDeniedException.class)
-                      .hasMessageContaining(why));
+          .satisfies(failed ->
+              assertThat(((ManagerClient.Refusal) failed.getCause()).toException())
+                  .isInstanceOf(PermissionDeniedException.class)
+                  .hasMessageContaining(why));
     }
   }
 
@@ -379,19 +376,17 @@ class IntrudersTest {
     // These bytes are the start of a TLS handshake.
     byte[] record = {22, 3, 1, 2, 0, 1, 0, 1, (byte) 252, 3, 3};
     CompletableFuture<Void> dripping =
-        CompletableFuture.runAsync(
-            () -> {
-              try {
-                for (int i = 0; i < 600; i++) {
-                  drip.write(record[i % record.length]);
-                  assertThat(manager.swarm().await(view -> false, Duration.ofMillis(100)))
-                      .isFalse();
-                }
-              } catch (IOException hungUp) {
-                return;
-              }
-              throw new AssertionError("a peer may go on for a minute");
-            });
+        CompletableFuture.runAsync(() -> {
+          try {
+            for (int i = 0; i < 600; i++) {
+              drip.write(record[i % record.length]);
+              assertThat(manager.swarm().await(view -> false, Duration.ofMillis(100))).isFalse();
+            }
+          } catch (IOException hungUp) {
+            return;
+          }
+          throw new AssertionError("a peer may go on for a minute");
+        });
 
     // This returns when the manager's timeout closes the connection.
     readToTheEnd(silent.getInputStream());
@@ -403,25 +398,21 @@ class IntrudersTest {
   void joiningAServerWithoutTlsFailsWithAClearMessage() throws Exception {
     try (ServerSocket plain = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread server =
-          new Thread(
-              () -> {
-                try (Socket peer = plain.accept()) {
-                  peer.getOutputStream()
-                      .write(
-                          "HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-                  peer.getInputStream().readAllBytes();
-                } catch (IOException done) {
-                  // The joining node has closed the connection.
-                }
-              });
+          new Thread(() -> {
+            try (Socket peer = plain.accept()) {
+              peer.getOutputStream()
+                  .write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+              peer.getInputStream().readAllBytes();
+            } catch (IOException done) {
+              // The joining node has closed the connection.
+            }
+          });
       server.setDaemon(true);
       server.start();
       SwarmNode node = nodes.start("w1");
 
-      assertThatThrownBy(
-              () ->
-                  node.join(
-                      manager.joinToken(NodeRole.WORKER), "127.0.0.1:" + plain.getLocalPort()))
+      assertThatThrownBy(() ->
+              node.join(manager.joinToken(NodeRole.WORKER), "127.0.0.1:" + plain.getLocalPort()))
           .isInstanceOf(UnavailableException.class)
           .hasMessageContaining("does not speak TLS");
     }
@@ -478,12 +469,11 @@ class IntrudersTest {
     try (GrpcEventLoops loops = new GrpcEventLoops("test-net", time);
         ManagerClient client =
             new ManagerClient(NodeTls.client(() -> own, time), loops, "x", spoken)) {
-      assertThatThrownBy(
-              () ->
-                  client
-                      .call(HostPort.parse(manager.address()), NodeProtocol.RENEW, renewal(), CALL)
-                      .toCompletableFuture()
-                      .join())
+      assertThatThrownBy(() ->
+              client
+                  .call(HostPort.parse(manager.address()), NodeProtocol.RENEW, renewal(), CALL)
+                  .toCompletableFuture()
+                  .join())
           .hasMessageContaining(
               "this swarm speaks "
                   + new Versions(FeatureLevel.LATEST, FeatureLevel.LATEST)

@@ -106,13 +106,12 @@ class LeaderCallsTest {
     loop.close();
 
     assertThat(List.of(underWay, leave()))
-        .allSatisfy(
-            call ->
-                assertThat(call)
-                    .failsWithin(Duration.ZERO)
-                    .withThrowableThat()
-                    .withCauseInstanceOf(UnavailableException.class)
-                    .withMessageContaining("this node is closed"));
+        .allSatisfy(call ->
+            assertThat(call)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(UnavailableException.class)
+                .withMessageContaining("this node is closed"));
   }
 
   @Test

@@ -18,14 +18,13 @@ class ReauthorizingCallTest {
   private final ReauthorizingCall<String, String> call =
       new ReauthorizingCall<>(wire, verdict::get);
   private final ServerCall.Listener<String> listener =
-      call.begin(
-          same ->
-              new ServerCall.Listener<>() {
-                @Override
-                public void onMessage(String message) {
-                  heard.add(message);
-                }
-              });
+      call.begin(same ->
+          new ServerCall.Listener<>() {
+            @Override
+            public void onMessage(String message) {
+              heard.add(message);
+            }
+          });
 
   @Test
   void permittedCallPassesMessagesInBothDirections() {
