@@ -52,7 +52,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -61,50 +61,48 @@
     <asm.version>9.11.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <byte-buddy.version>1.18.17</byte-buddy.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
     <conscrypt.version>2.5.2</conscrypt.version>
-    <db-scheduler.version>16.7.1</db-scheduler.version>
+    <db-scheduler.version>16.12.0</db-scheduler.version>
     <docker-java.version>3.7.1</docker-java.version>
-    <hikaricp.version>5.1.0</hikaricp.version>
-    <postgresql.version>42.7.13</postgresql.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot4.version>4.0.10</spring-boot4.version>
     <spring-web.version>6.2.19</spring-web.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <immutables.version>2.12.3</immutables.version>
     <!-- This long-term line of Jackson accepts the annotations 2.20, which Testcontainers 2.0 can put on a user's class path. -->
     <jackson.version>2.18.13</jackson.version>
     <jackson-annotations.version>2.23</jackson-annotations.version>
-    <jackson3.version>3.3.0</jackson3.version>
+    <jackson3.version>3.3.1</jackson3.version>
     <jakarta-rest.version>3.1.0</jakarta-rest.version>
     <jmh.version>1.37</jmh.version>
     <jol.version>0.17</jol.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.5</junit.version>
-    <logback.version>1.6.8</logback.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
+    <!-- Ratis 3.3.1 stores a further file in a manager's directory, and refuses to start if that file names other voters. -->
     <ratis.version>3.3.0</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
-    <record-builder.version>52</record-builder.version>
+    <record-builder.version>53</record-builder.version>
     <slf4j.version>2.0.20</slf4j.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
 
-    <!--
-      The static checks. The profile "jdk21" raises the first two versions, because the newer ones need that JDK. NullAway's
-      JSpecify mode stays off, because JDK 17 does not read type-use annotations from class files and would judge differently.
-    -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.12.10</nullaway.version>
+    <!-- static checks -->
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
 
     <!-- libraries that docker-java and gRPC would bring in several versions -->
     <guava.version>33.8.0-jre</guava.version>
-    <error-prone-annotations.version>2.53.0</error-prone-annotations.version>
+    <error-prone-annotations.version>2.54.0</error-prone-annotations.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-io.version>2.22.0</commons-io.version>
     <commons-lang3.version>3.22.0</commons-lang3.version>
@@ -126,36 +124,38 @@
         BadImport                Short nested names are clear in the few files that import them.
         NonApiType               Private helpers return TreeSet to show that the order matters.
         StringConcatToTextBlock  Protocol texts and YAML in tests need visible line ends.
+        IfChainToSwitch          A switch over patterns makes a new JVM generate classes, which slows its start.
+        MixedMutabilityReturnType  It objects to an early return of List.of() from a method that otherwise fills a list.
       Tests may also ignore futures, because they start an operation and then assert its effects.
     -->
-    <errorprone.off>-Xep:JavaLangClash:OFF -Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:StringSplitter:OFF -Xep:AnnotateFormatMethod:OFF -Xep:InlineMeSuggester:OFF -Xep:InvalidParam:OFF -Xep:InvalidBlockTag:OFF -Xep:EnumOrdinal:OFF -Xep:ArrayRecordComponent:OFF -Xep:AddressSelection:OFF -Xep:CanonicalDuration:OFF -Xep:BadImport:OFF -Xep:NonApiType:OFF -Xep:StringConcatToTextBlock:OFF</errorprone.off>
+    <errorprone.off>-Xep:JavaLangClash:OFF -Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:StringSplitter:OFF -Xep:AnnotateFormatMethod:OFF -Xep:InlineMeSuggester:OFF -Xep:InvalidParam:OFF -Xep:InvalidBlockTag:OFF -Xep:EnumOrdinal:OFF -Xep:ArrayRecordComponent:OFF -Xep:AddressSelection:OFF -Xep:CanonicalDuration:OFF -Xep:BadImport:OFF -Xep:NonApiType:OFF -Xep:StringConcatToTextBlock:OFF -Xep:IfChainToSwitch:OFF -Xep:MixedMutabilityReturnType:OFF</errorprone.off>
     <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/full/generated-(test-)?sources/.* -Xep:DefaultLocale:ERROR -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR ${errorprone.off}</errorprone>
 
     <!-- plugins -->
     <antrun-plugin.version>3.2.0</antrun-plugin.version>
     <assembly-plugin.version>3.7.1</assembly-plugin.version> <!-- 3.8.0 drops the libraries from the launcher's Class-Path. -->
     <clean-plugin.version>3.5.0</clean-plugin.version>
-    <compiler-plugin.version>3.14.1</compiler-plugin.version>
+    <compiler-plugin.version>3.16.0</compiler-plugin.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <dependency-plugin.version>3.11.0</dependency-plugin.version>
-    <deploy-plugin.version>3.1.4</deploy-plugin.version>
-    <enforcer-plugin.version>3.7.0</enforcer-plugin.version>
-    <exec-plugin.version>3.6.4</exec-plugin.version>
+    <deploy-plugin.version>3.2.0</deploy-plugin.version>
+    <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
+    <exec-plugin.version>3.8.1</exec-plugin.version>
     <forbiddenapis-plugin.version>3.11</forbiddenapis-plugin.version>
-    <install-plugin.version>3.1.4</install-plugin.version>
+    <install-plugin.version>3.2.0</install-plugin.version>
     <jacoco.version>0.8.16</jacoco.version> <!-- .ci/coverage reads this version. -->
-    <japicmp-plugin.version>0.27.0</japicmp-plugin.version>
+    <japicmp-plugin.version>1.1.0</japicmp-plugin.version>
     <jar-plugin.version>3.5.1</jar-plugin.version>
     <moditect-plugin.version>1.3.0.Final</moditect-plugin.version>
-    <pitest.version>1.30.2</pitest.version> <!-- .ci/mutants reads this version and the next two. -->
+    <pitest.version>1.31.0</pitest.version> <!-- .ci/mutants reads this version and the next two. -->
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <pitest-commons-text.version>1.14.0</pitest-commons-text.version>
     <resources-plugin.version>3.5.0</resources-plugin.version>
     <shade-plugin.version>3.6.2</shade-plugin.version>
-    <site-plugin.version>3.21.0</site-plugin.version>
-    <source-plugin.version>3.4.0</source-plugin.version>
+    <site-plugin.version>3.22.0</site-plugin.version>
+    <source-plugin.version>3.5.0</source-plugin.version>
     <spotless-plugin.version>3.12.0</spotless-plugin.version>
-    <surefire-plugin.version>3.5.6</surefire-plugin.version>
+    <surefire-plugin.version>3.7.0</surefire-plugin.version>
 
     <output.directory>target</output.directory>
     <skipTests>false</skipTests>
@@ -900,10 +900,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.9,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
               </rules>
             </configuration>
@@ -1188,19 +1188,6 @@
       </activation>
       <properties>
         <deferred.groups>nothing</deferred.groups>
-      </properties>
-    </profile>
-
-    <profile>
-      <id>jdk21</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <errorprone.version>2.52.0</errorprone.version>
-        <nullaway.version>0.14.3</nullaway.version>
-        <!-- The newer Error Prone has more checks than the one that CI runs on JDK 17, so its warnings only inform. -->
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
       </properties>
     </profile>
   </profiles>

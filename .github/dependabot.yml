@@ -18,8 +18,6 @@ updates:
       # Later lines do not accept the annotations that Testcontainers brings.
       - dependency-name: com.fasterxml.jackson:jackson-bom
         update-types: [version-update:semver-major, version-update:semver-minor]
-      # Later versions do not run on JDK 17.
-      - dependency-name: com.google.errorprone:error_prone_core
 
   - package-ecosystem: github-actions
     directory: /

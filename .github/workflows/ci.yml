@@ -37,7 +37,11 @@ jobs:
         - /tmp
     steps:
       - run: chmod 1777 /tmp
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git iproute2 openjdk-17-jdk-headless procps unzip
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git iproute2 procps unzip
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
@@ -60,27 +64,6 @@ jobs:
           if-no-files-found: ignore
           retention-days: 14
 
-  jdk-25:
-    runs-on: ubuntu-latest
-    timeout-minutes: 45
-    steps:
-      - uses: actions/checkout@v7
-        with:
-          persist-credentials: false
-      - uses: actions/setup-java@v6
-        with:
-          distribution: temurin
-          java-version: 25
-      - run: ./mvnw -B -ntp verify
-      - name: Keep the test reports
-        if: always()
-        uses: actions/upload-artifact@v7
-        with:
-          name: reports-jdk-25
-          path: '**/surefire-reports/'
-          if-no-files-found: ignore
-          retention-days: 14
-
   junit-6:
     runs-on: ubuntu-latest
     timeout-minutes: 30
@@ -91,7 +74,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       # As in a user's project, classes that were compiled against JUnit 5 run with JUnit 6.
       - run: ./mvnw -B -ntp -pl swarm-api/junit -am -DskipTests install
       - run: ./mvnw -B -ntp -pl swarm-api/junit surefire:test -Djunit.version=6.1.3 -DexcludedGroups=integration
@@ -115,7 +98,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends postgresql
       - run: .ci/release-check
 
@@ -124,7 +107,11 @@ jobs:
     timeout-minutes: 30
     container: debian:12
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git mkdocs mkdocs-material npm openjdk-17-jdk-headless unzip
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git mkdocs mkdocs-material npm unzip
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: actions/checkout@v7
         with:
           persist-credentials: false

@@ -25,7 +25,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - uses: mamba-org/setup-micromamba@v3
         with:
           environment-name: scan

@@ -24,7 +24,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       # GitHub sets CI=true, which forbids skipping the tests that need Linux.
       - run: CI=false ./mvnw -B -ntp verify

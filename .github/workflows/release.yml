@@ -33,7 +33,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends postgresql
       - name: Build and sign
         env:

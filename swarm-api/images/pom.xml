@@ -17,6 +17,8 @@
   <description>Runs the installed PostgreSQL, MySQL, MariaDB, Redis, Valkey, RabbitMQ or Kafka in place of its official image.</description>
 
   <properties>
+    <!-- The entry point of Kafka runs inside a program's JVM, which can have version 17. -->
+    <maven.compiler.release>17</maven.compiler.release>
     <module.name>io.swarm4j.images</module.name>
   </properties>
 

@@ -17,6 +17,8 @@
   <description>Runs unchanged programs as tasks, and gives Java programs the network of a container.</description>
 
   <properties>
+    <!-- The agent runs inside a program's JVM, and Program.withJavaHome accepts a JDK from version 17 on. -->
+    <maven.compiler.release>17</maven.compiler.release>
     <module.name>io.swarm4j.programs</module.name>
   </properties>
 

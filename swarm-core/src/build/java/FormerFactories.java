@@ -43,7 +43,7 @@ final class FormerFactories {
     if (outdated.isEmpty()) {
       return; // Rewriting a class would make Maven compile every module that depends on this one.
     }
-    List<String> javac = new ArrayList<>(List.of("-d", args[1], "-cp", args[2], "--release", "17"));
+    List<String> javac = new ArrayList<>(List.of("-d", args[1], "-cp", args[2], "--release", "25"));
     javac.addAll(List.of("-g", "-proc:none", "-encoding", "UTF-8", "-XDstringConcat=inline"));
     javac.addAll(outdated);
     System.exit(

@@ -1,9 +1,11 @@
 package io.swarm4j.examples;
 
 import io.swarm4j.sim.Simulation.Outcome;
+import java.io.Console;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Prints the progress of the simulation to standard error. On a terminal it keeps overwriting a
@@ -15,8 +17,8 @@ final class SimulateProgress {
 
   private final PrintStream out = System.err;
 
-  @SuppressWarnings("SystemConsoleNull") // Console.isTerminal needs JDK 22.
-  private final boolean terminal = System.console() != null;
+  private final boolean terminal =
+      Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
 
   private final int all;
   private final long begin = System.nanoTime();

@@ -64,7 +64,7 @@ class AvailabilityTest {
         .workers(2)
         .time(time)
         .network(false)
-        .runtime((node, unused, loop) ->
+        .runtime((node, _, loop) ->
             new SimulatedRuntime(
                 loop, time.newChance(), Map.of("web", slow, "db", SimulatedImage.INSTANT)))
         .start();

@@ -26,7 +26,15 @@ class RequiredJdkTest {
   @TempDir Path home;
 
   @ParameterizedTest
-  @ValueSource(strings = {"1.8.0_472-b08", "9.0.4+11", "11.0.30+7-LTS", "16.0.2+7"})
+  @ValueSource(
+      strings = {
+        "1.8.0_472-b08",
+        "9.0.4+11",
+        "11.0.30+7-LTS",
+        "17+35",
+        "17.0.15+6-Debian-1deb12u1",
+        "24.0.2+12"
+      })
   void anOldJdkIsRefusedWithItsVersionAndTheRemedy(String version) throws Exception {
     installJava(version);
 
@@ -34,7 +42,7 @@ class RequiredJdkTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"17+35", "17.0.15+6-Debian-1deb12u1", "25.0.1+8-LTS", "100.0.1", "?"})
+  @ValueSource(strings = {"25+36", "25.0.1+8-LTS", "26-ea+3", "100.0.1", "?"})
   void aCurrentOrUnreadableVersionIsAccepted(String version) throws Exception {
     installJava(version);
 
@@ -64,7 +72,7 @@ class RequiredJdkTest {
 
   @Test
   void aRuntimeWithoutACompilerIsRefusedOnlyForABuild() throws Exception {
-    installLauncher("echo java.base@17.0.15");
+    installLauncher("echo java.base@25.0.1");
 
     assertThat(output(script(CHECK), 0)).isEmpty();
     assertThat(output(script(CHECK, "--compiler"), 1)).contains("without a compiler", REMEDY);
@@ -72,7 +80,7 @@ class RequiredJdkTest {
 
   @Test
   void aRuntimeWithTheCompilersModuleCanBuildWithoutJavac() throws Exception {
-    installLauncher("echo java.base@17.0.15; echo jdk.compiler@17.0.15");
+    installLauncher("echo java.base@25.0.1; echo jdk.compiler@25.0.1");
 
     assertThat(output(script(CHECK, "--compiler"), 0)).isEmpty();
   }

@@ -70,7 +70,7 @@ class AdmissionTest {
     }
   }
 
-  private record Entrance(String name, String seenAs, Consumer<Swarm> use) {
+  record Entrance(String name, String seenAs, Consumer<Swarm> use) {
     @Override
     public String toString() {
       return name;

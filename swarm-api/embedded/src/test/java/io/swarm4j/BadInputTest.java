@@ -73,7 +73,7 @@ class BadInputTest {
    * An invalid request and its expected fault. {@code path} is the end of the fault's path, and
    * {@code remedy} is a part of its remedy.
    */
-  private record Case(
+  record Case(
       String what,
       Consumer<Swarm> request,
       Fault.Code code,

@@ -103,7 +103,7 @@ class CallQueueTest {
     var late = call(follower, "late", Duration.ofSeconds(2));
     call(follower, "cancelled", LONG).cancel(false);
     call(leader, "cancelled too", LONG).cancel(false);
-    var unused = call(leader, "patient", LONG);
+    var _ = call(leader, "patient", LONG);
 
     assertThat(late)
         .failsWithin(Duration.ZERO)
@@ -130,7 +130,7 @@ class CallQueueTest {
 
   @Test
   void theLeaderDropsTheCallOfALostMemberWhenItsTimeIsUp() {
-    var unused = call(follower, "lost", Duration.ofSeconds(10));
+    var _ = call(follower, "lost", Duration.ofSeconds(10));
     managers.loseRequests();
     time.advance(Duration.ofMinutes(1));
 
@@ -205,7 +205,7 @@ class CallQueueTest {
   @Test
   void belowFeatureLevelFiveACallWaitsInItsOwnProcess() {
     managers.write(tx -> tx.put(tx.cluster().withFeatureLevel(4)));
-    var unused = call(leader, "a", LONG);
+    var _ = call(leader, "a", LONG);
     time.advance(Duration.ofMinutes(10));
 
     assertThat(drain()).containsExactly("first", "a");

@@ -155,7 +155,7 @@ class ControllersTest {
         Swarm.builder()
             .time(time)
             .network(false)
-            .runtime((node, unused, loop) -> SimulatedRuntime.instant(loop, time.newChance()))
+            .runtime((node, _, loop) -> SimulatedRuntime.instant(loop, time.newChance()))
             .admission(labelling)
             .start()) {
       Records<String> records = admitting.records("app", TEXT);

@@ -31,7 +31,7 @@ class CopiesBudgetTest {
       Swarm.builder()
           .time(time)
           .network(false)
-          .runtime((node, unused, loop) ->
+          .runtime((node, _, loop) ->
               new SimulatedRuntime(loop, time.newChance(), Map.of("web:1", SLOW_TO_STOP)))
           .start();
   private final Swarm acme =

@@ -282,7 +282,7 @@ class DeclaredServicesTest {
   }
 
   private void watch(Duration span, Runnable check) {
-    boolean unused =
+    boolean _ =
         sim.cluster()
             .await(
                 () -> {

@@ -40,7 +40,7 @@ class ExplainingManyTest {
             .time(time)
             .network(false)
             .placement(PlacementOptions.builder().filter(counting).build())
-            .runtime((node, unused, loop) -> SimulatedRuntime.instant(loop, time.newChance()))
+            .runtime((node, _, loop) -> SimulatedRuntime.instant(loop, time.newChance()))
             .start()) {
       for (int i = 0; i < SERVICES; i++) {
         swarm.services().create(ServiceSpec.of("s" + i, "app").withConstraint("node.labels.a==b"));

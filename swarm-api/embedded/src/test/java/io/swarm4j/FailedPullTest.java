@@ -28,8 +28,7 @@ class FailedPullTest {
       Swarm.builder()
           .time(time)
           .network(false)
-          .runtime(
-              (node, unused, loop) -> pulling(SimulatedRuntime.instant(loop, time.newChance())))
+          .runtime((node, _, loop) -> pulling(SimulatedRuntime.instant(loop, time.newChance())))
           .start();
 
   @AfterEach

@@ -28,7 +28,7 @@ class InjectedKillsTest {
               .withMaxAttempts(attempts);
       swarm.services().create(ServiceSpec.of("cache", "cache").withRestart(policy));
       List<Reason> reasons = new CopyOnWriteArrayList<>();
-      var unused =
+      var _ =
           swarm.watch(event -> {
             if (event instanceof SwarmEvent.TaskChanged change && change.after() != null) {
               reasons.add(change.after().status().reason());

@@ -110,7 +110,7 @@ class JobsTest {
     try (Swarm swarm =
         Swarm.builder()
             .time(time)
-            .runtime((node, unused, loop) ->
+            .runtime((node, _, loop) ->
                 new SimulatedRuntime(
                     loop,
                     time.newChance(),

@@ -33,7 +33,7 @@ class NeededImagesTest {
       Swarm.builder()
           .time(time)
           .network(false)
-          .runtime((node, unused, loop) -> noting(SimulatedRuntime.instant(loop, time.newChance())))
+          .runtime((node, _, loop) -> noting(SimulatedRuntime.instant(loop, time.newChance())))
           .start();
   private final Swarm acme = root.scopes().create("acme", ScopeQuota.NONE);
   private final ScopeId id = root.scopes().get("acme").id();

@@ -115,7 +115,7 @@ class OrderedTransactionsTest {
     Random random = new Random(seed);
     List<Long> draws = random.longs(200).boxed().toList();
     for (long draw : draws) {
-      var unused = cluster.leader.transactAsync("s" + draw, randomWrites(draw, singles));
+      var _ = cluster.leader.transactAsync("s" + draw, randomWrites(draw, singles));
       time.advance(Duration.ofMillis(10));
     }
     for (long draw : draws) {
@@ -135,7 +135,7 @@ class OrderedTransactionsTest {
 
   private List<String> removalsOf(Records<String> records) {
     List<String> removed = new ArrayList<>();
-    var unused =
+    var _ =
         records.watch((name, value) -> {
           if (value.isEmpty()) {
             removed.add(name);

@@ -126,8 +126,7 @@ final class OtherScopes {
   void change() {
     Map<String, String> labels = Map.of(MARK, Integer.toString(++changes));
     for (Swarm scope : scopes) {
-      var unused =
-          scope.as(MARK, () -> scope.services().update("web", spec -> spec.withLabels(labels)));
+      var _ = scope.as(MARK, () -> scope.services().update("web", spec -> spec.withLabels(labels)));
     }
     sim.nodes().update("w1", spec -> spec.withLabels(labels));
     sim.time.settle();

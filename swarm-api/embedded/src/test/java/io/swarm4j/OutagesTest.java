@@ -185,7 +185,7 @@ class OutagesTest {
 
   @Test
   void aSwarmClosesDuringAnOutageWithoutStartingItsTasks() {
-    var unused = faults.outage("db");
+    var _ = faults.outage("db");
     awaitHeldTasks(2);
 
     swarm.close();
@@ -213,7 +213,7 @@ class OutagesTest {
     try {
       faults.between("db.1", "db.2").partition().close();
       faults.between(Faults.APPLICATION, "db").partition().close();
-      var unused = faults.isolation("db");
+      var _ = faults.isolation("db");
       swarm.close();
     } finally {
       System.setErr(original);

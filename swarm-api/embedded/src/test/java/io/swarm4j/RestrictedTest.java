@@ -73,8 +73,7 @@ class RestrictedTest {
         Swarm.builder()
             .time(time)
             .network(false)
-            .runtime(
-                (node, unused, loop) -> pulling(SimulatedRuntime.instant(loop, time.newChance())));
+            .runtime((node, _, loop) -> pulling(SimulatedRuntime.instant(loop, time.newChance())));
     List.of(links).forEach(builder::admission);
     root = builder.start();
     return root.scopes().create("acme", ScopeQuota.NONE);

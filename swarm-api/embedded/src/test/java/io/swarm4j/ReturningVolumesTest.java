@@ -48,7 +48,7 @@ class ReturningVolumesTest {
           .time(time)
           .workers(2)
           .network(false)
-          .runtime((node, unused, loop) ->
+          .runtime((node, _, loop) ->
               withDisk(node.name(), SimulatedRuntime.instant(loop, time.newChance())))
           .start();
   private final Swarm acme = root.scopes().create("acme", ScopeQuota.NONE);

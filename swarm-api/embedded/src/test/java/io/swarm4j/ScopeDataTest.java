@@ -36,7 +36,7 @@ class ScopeDataTest {
           .time(time)
           .workers(2)
           .network(false)
-          .runtime((node, unused, loop) ->
+          .runtime((node, _, loop) ->
               noting(node.name(), SimulatedRuntime.instant(loop, time.newChance())))
           .start();
   private final Swarm acme = root.scopes().create("acme", ScopeQuota.NONE);

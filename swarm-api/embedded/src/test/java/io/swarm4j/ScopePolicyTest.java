@@ -34,8 +34,8 @@ class ScopePolicyTest {
           .time(time)
           .workers(2)
           .network(false)
-          .runtime((node, unused, loop) ->
-              listeningOn8443(SimulatedRuntime.instant(loop, time.newChance())))
+          .runtime(
+              (node, _, loop) -> listeningOn8443(SimulatedRuntime.instant(loop, time.newChance())))
           .admission(Admission.restricted().exceptDefaultScope().onAnyRuntime())
           .start();
   private final Swarm acme = root.scopes().create("acme", ScopeQuota.NONE);

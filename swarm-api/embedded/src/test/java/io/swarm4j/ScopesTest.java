@@ -176,7 +176,7 @@ class ScopesTest {
 
     Swarm again = swarm.scopes().create("acme", ScopeQuota.NONE);
     List<StoreObject> replayed = new ArrayList<>();
-    var unused = again.watch(then, all -> true, collecting(replayed));
+    var _ = again.watch(then, all -> true, collecting(replayed));
     swarm.as("alice", () -> again.services().create(ServiceSpec.of("web", "web:2")));
     sim.pass(LIMIT);
 

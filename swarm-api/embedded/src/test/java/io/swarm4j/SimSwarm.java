@@ -31,7 +31,7 @@ final class SimSwarm implements AutoCloseable {
             .workers(workers)
             .time(time)
             .network(false)
-            .runtime((node, unused, loop) -> {
+            .runtime((node, _, loop) -> {
               SimulatedRuntime runtime = SimulatedRuntime.instant(loop, time.newChance());
               runtimes.put(node.name(), runtime);
               return runtime;

@@ -37,7 +37,7 @@ class TemplateBudgetTest {
       Swarm.builder()
           .time(time)
           .network(false)
-          .runtime((node, unused, loop) -> SimulatedRuntime.instant(loop, time.newChance()))
+          .runtime((node, _, loop) -> SimulatedRuntime.instant(loop, time.newChance()))
           .start();
   private final Swarm acme =
       root.scopes().create("acme", ScopeQuota.NONE.with(ScopeQuota.Resource.STORED_BYTES, 100_000));
@@ -126,11 +126,11 @@ class TemplateBudgetTest {
       }
       case NEW_CONFIG_VERSION -> {
         put(scope, Place.CONFIG, "a");
-        var unused = scope.configs().rotate(config, Duration.ofSeconds(1));
+        var _ = scope.configs().rotate(config, Duration.ofSeconds(1));
       }
       case NEW_SECRET_VERSION -> {
         put(scope, Place.SECRET, "a");
-        var unused = scope.secrets().rotate(secret, Duration.ofSeconds(1));
+        var _ = scope.secrets().rotate(secret, Duration.ofSeconds(1));
       }
       case DEFAULT_PARAMETER -> services.create(job(text));
     }

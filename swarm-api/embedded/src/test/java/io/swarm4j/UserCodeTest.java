@@ -38,7 +38,7 @@ class UserCodeTest {
   private final Semaphore release = new Semaphore(0);
   private Swarm swarm;
 
-  private enum Place {
+  enum Place {
     SERVICE_UPDATE,
     NODE_UPDATE,
     EVENT_LISTENER,
@@ -85,7 +85,7 @@ class UserCodeTest {
   private void blockIn(Place place) {
     long now = swarm.view().revision();
     String task = swarm.services().tasks("web").get(0).id().toString();
-    Object unused =
+    Object _ =
         switch (place) {
           case SERVICE_UPDATE -> swarm.services().updateAsync("web", this::block);
           case NODE_UPDATE -> swarm.nodes().updateAsync("w1", this::block);

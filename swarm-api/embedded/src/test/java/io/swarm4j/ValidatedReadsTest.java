@@ -33,7 +33,7 @@ class ValidatedReadsTest {
    * At the start there are the service {@code web}, and the order {@code o} with its line {@code
    * l}.
    */
-  private record Race(
+  record Race(
       String name,
       BiConsumer<Swarm, SwarmTransaction> unseen,
       BiConsumer<Swarm, SwarmTransaction> call) {

@@ -32,7 +32,7 @@ class VolumeListingTest {
       Swarm.builder()
           .time(time)
           .network(false)
-          .runtime((node, unused, loop) ->
+          .runtime((node, _, loop) ->
               new ForwardingRuntime(SimulatedRuntime.instant(loop, time.newChance())) {
                 @Override
                 public CompletionStage<List<Held>> heldVolumes() {

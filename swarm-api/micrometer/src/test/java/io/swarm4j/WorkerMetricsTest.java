@@ -100,7 +100,7 @@ class WorkerMetricsTest {
       sim.swarm().workers().pause("charge");
       sim.pass(Duration.ofSeconds(1));
       for (int minutes = 1; minutes <= 3; minutes++) {
-        var unused = sim.swarm().jobs().callAsync("charge", Map.of(), Duration.ofMinutes(minutes));
+        var _ = sim.swarm().jobs().callAsync("charge", Map.of(), Duration.ofMinutes(minutes));
       }
       sim.pass(Duration.ofSeconds(90));
 

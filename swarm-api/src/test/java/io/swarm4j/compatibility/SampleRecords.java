@@ -231,6 +231,7 @@ final class SampleRecords {
     return invokeMethod(
         Arrays.stream(owner.getDeclaredMethods())
             .filter(method -> method.getName().equals(name))
+            .filter(method -> method.getParameterCount() == arguments.length)
             .findFirst()
             .orElseThrow(),
         null,

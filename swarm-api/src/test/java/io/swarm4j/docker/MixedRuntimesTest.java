@@ -29,24 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 class MixedRuntimesTest {
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.shared(1);
 
-  private static final String STACK =
-      """
-      services:
-        front:
-          image: front
-          ports: [3000]
-        relay:
-          image: %s
-          command: [nc, -ll, -p, "3000", -e, nc, stock, "3000"]
-          expose: [3000]
-          healthcheck: {test: [CMD-SHELL, "netstat -ltn | grep -q :3000"], interval: 200ms}
-        stock:
-          image: stock
-        idle:
-          image: process
-          command: [sleep, "1000"]
-      """;
-
   @TempDir Path dir;
 
   @Test
@@ -81,7 +63,27 @@ class MixedRuntimesTest {
             .start()) {
       swarm
           .stacks()
-          .deploy(ComposeFile.read("shop.yml", STACK.formatted(image), ComposeOptions.of("shop")));
+          .deploy(
+              ComposeFile.read(
+                  "shop.yml",
+                  """
+                  services:
+                    front:
+                      image: front
+                      ports: [3000]
+                    relay:
+                      image: %s
+                      command: [nc, -ll, -p, "3000", -e, nc, stock, "3000"]
+                      expose: [3000]
+                      healthcheck: {test: [CMD-SHELL, "netstat -ltn | grep -q :3000"], interval: 200ms}
+                    stock:
+                      image: stock
+                    idle:
+                      image: process
+                      command: [sleep, "1000"]
+                  """
+                      .formatted(image),
+                  ComposeOptions.of("shop")));
       var outcome = swarm.stacks().await("shop", Duration.ofSeconds(40));
       assertThat(outcome.isConverged()).as("%s", outcome).isTrue();
 

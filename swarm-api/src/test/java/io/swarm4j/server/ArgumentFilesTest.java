@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ class ArgumentFilesTest {
   @TempDir Path folder;
 
   private String file(String name, String text, String charset) throws IOException {
-    return "@" + Files.write(folder.resolve(name), text.getBytes(charset));
+    return "@" + Files.write(folder.resolve(name), text.getBytes(Charset.forName(charset)));
   }
 
   private static String[] expand(String... arguments) {

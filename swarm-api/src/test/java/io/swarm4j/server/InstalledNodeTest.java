@@ -157,7 +157,7 @@ class InstalledNodeTest {
     assertThat(lib.resolve(built().getFileName())).hasSameBinaryContentAs(built());
     assertThat(start("--version").inputReader(UTF_8).readLine())
         .matches("swarm4j \\d+\\.\\d+\\.\\S+");
-    nodeStartsFromItsConfigFileAndStopsOnSigterm();
+    assertNodeStartsAndStops();
   }
 
   @Test
@@ -206,6 +206,10 @@ class InstalledNodeTest {
 
   @Test
   void nodeStartsFromItsConfigFileAndStopsOnSigterm() throws Exception {
+    assertNodeStartsAndStops();
+  }
+
+  private void assertNodeStartsAndStops() throws Exception {
     Path file = home.resolve("conf/node.conf");
     Files.writeString(
         file,

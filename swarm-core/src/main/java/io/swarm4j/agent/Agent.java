@@ -585,7 +585,7 @@ public final class Agent implements AutoCloseable {
     CompletableFuture<Boolean> over = new CompletableFuture<>();
     Timer limit = loop.schedule(longest, () -> over.complete(false));
     removed.whenComplete((done, failure) -> over.complete(true));
-    var unused =
+    var _ =
         over.thenRunAsync(
             () -> {
               limit.cancel();

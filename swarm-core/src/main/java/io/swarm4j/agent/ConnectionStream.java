@@ -104,7 +104,7 @@ final class ConnectionStream implements TaskStreams.OpenStream {
       return;
     }
     Timer linger = loop.schedule(LINGER, () -> over.complete(null));
-    var unused =
+    var _ =
         delivered.thenRunAsync(
             () -> {
               linger.cancel();

@@ -114,7 +114,7 @@ final class NodeMeter {
     CompletableFuture<Void> all =
         CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new));
     Timer limit = all.isDone() ? Timer.NONE : loop.schedule(RUNTIME_LIMIT, () -> all.cancel(false));
-    var unused =
+    var _ =
         all.whenCompleteAsync(
             (done, failure) -> {
               limit.cancel();

@@ -94,7 +94,7 @@ final class PortWatch implements AutoCloseable {
             .map(port -> container.listensOn(port, PROBE_TIMEOUT).toCompletableFuture())
             .map(probe -> probe.exceptionally(failure -> false))
             .toList();
-    var unused =
+    var _ =
         CompletableFuture.allOf(probes.toArray(CompletableFuture[]::new))
             .thenRunAsync(() -> probed(ports, probes), loop);
   }

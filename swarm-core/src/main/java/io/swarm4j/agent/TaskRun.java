@@ -251,7 +251,7 @@ final class TaskRun {
         }
         if (running instanceof VolumeUser
             && !latest.service().task().container().mounts().isEmpty()) {
-          var unused = running.start().thenAcceptAsync(this::foundImageVolumes, loop);
+          var _ = running.start().thenAcceptAsync(this::foundImageVolumes, loop);
         }
       }
       replaceAtDefect(running);

@@ -78,7 +78,7 @@ final class VolumeInventory {
       return;
     }
     Timer limit = loop.schedule(FIRST_LIST_LIMIT, () -> listed.complete(false));
-    var unused =
+    var _ =
         listed.thenRunAsync(
             () -> {
               limit.cancel();
@@ -95,7 +95,7 @@ final class VolumeInventory {
   void started(List<Volumes.Held> volumes) {
     volumes.stream().filter(volume -> !ledger.expects(volume)).forEach(startedOn::add);
     if (volumes.stream().anyMatch(volume -> !ledger.expects(volume) || !holds(volume))) {
-      var unused = list();
+      var _ = list();
     }
   }
 
@@ -116,7 +116,7 @@ final class VolumeInventory {
     startedOn.removeIf(ledger::expects);
     if (!manifest.probes().isEmpty()
         || ledger.hasUnseen(volume -> !startsTasks || startedOn.contains(volume))) {
-      var unused = list();
+      var _ = list();
     }
   }
 
@@ -153,7 +153,7 @@ final class VolumeInventory {
     CompletableFuture<Boolean> queued = nextListing;
     nextListing = null;
     if (queued != null) {
-      var unused = list().thenAccept(queued::complete);
+      var _ = list().thenAccept(queued::complete);
     }
   }
 
@@ -214,7 +214,7 @@ final class VolumeInventory {
   @Nullable List<Volumes.Held> forHeartbeat(boolean outdated) {
     boolean due = listedAt.until(MonotonicTime.now(loop)).compareTo(REFRESH) >= 0;
     if (!listing && (outdated || due || latest == null)) {
-      var unused = list();
+      var _ = list();
     }
     sent = latest;
     return Objects.equals(latest, confirmed) ? null : latest;

@@ -147,8 +147,7 @@ final class UsageSurvey {
       // those connections.
       if (concluded) {
         writes.offer(tx -> {
-          var unused =
-              handover.share(tx, ledger.addSamples(tx, node.id(), measured.samples(), false));
+          var _ = handover.share(tx, ledger.addSamples(tx, node.id(), measured.samples(), false));
         });
         return;
       }

@@ -77,7 +77,7 @@ final class LeaderRequests {
                             + " effect before you repeat it"));
               }
             });
-    var unused = result.whenComplete((value, failure) -> look.cancel());
+    var _ = result.whenComplete((value, failure) -> look.cancel());
   }
 
   <T> CompletionStage<T> submit(Function<Transaction, T> request) {

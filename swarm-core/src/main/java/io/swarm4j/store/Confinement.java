@@ -251,6 +251,7 @@ public final class Confinement {
    * Returns the given changes as this scope sees them, omitting changes that have no visible
    * effect.
    */
+  @SuppressWarnings("ReferenceEquality")
   List<Change> changes(List<Change> changes) {
     List<Change> seen = new ArrayList<>();
     for (Change change : changes) {

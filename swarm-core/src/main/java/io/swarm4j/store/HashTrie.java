@@ -98,6 +98,7 @@ final class HashTrie {
    * @param hashBelow the bits of the mixed hash that the path to the bucket has not consumed,
    *     shifted to the most significant position
    */
+  @SuppressWarnings("ReferenceEquality")
   static int find(Object[] bucket, int width, Object key, int hashBelow) {
     int length = bucket.length;
     for (int i = 0; i < length; i += width) {

@@ -80,6 +80,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
     return with(edit);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private PersistentMap<K, V> with(TrieEdit edit) {
     if (edit.root() == root) {
       return this;

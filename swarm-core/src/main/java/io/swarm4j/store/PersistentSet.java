@@ -61,6 +61,7 @@ public final class PersistentSet<E> implements Iterable<E> {
     return with(edit);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private PersistentSet<E> with(TrieEdit edit) {
     if (edit.root() == root) {
       return this;

@@ -90,6 +90,7 @@ final class TrieEdit {
         : putIntoBucket((Object[]) at, depth, hash, key, value);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private Object putIntoBucket(Object[] bucket, int depth, int hash, Object key, Object value) {
     int found = HashTrie.find(bucket, width, key, depth < 32 ? hash << depth : 0);
     if (found >= 0) {
@@ -150,6 +151,7 @@ final class TrieEdit {
     return new TrieNode(dataMap, childMap, content, owner);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private TrieNode putIntoNode(TrieNode node, int depth, int hash, Object key, Object value) {
     long bit = HashTrie.slotBit(hash, depth);
     if ((node.childMap & bit) != 0) {
@@ -210,6 +212,7 @@ final class TrieEdit {
     return bucket.length == width ? HashTrie.EMPTY : without(bucket, found);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private Object removeFromNode(TrieNode node, int depth, int hash, Object key) {
     long bit = HashTrie.slotBit(hash, depth);
     if ((node.dataMap & bit) != 0) {
@@ -312,6 +315,7 @@ final class TrieEdit {
     return new TrieNode(dataMap, childMap, content, owner);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private boolean isOwned(TrieNode node) {
     return owner != null && node.owner == owner;
   }

@@ -54,7 +54,7 @@ class ClockVotesTest {
     clock.execute(() -> {
       StoreTransaction tx = store.begin();
       work.accept(tx);
-      var unused = store.commit(tx);
+      var _ = store.commit(tx);
     });
     time.settle();
   }

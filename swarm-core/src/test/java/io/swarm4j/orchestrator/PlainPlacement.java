@@ -53,7 +53,7 @@ final class PlainPlacement implements Reconciler, Placements {
               .filter(candidate -> task.nodeId() == null || task.nodeId().equals(candidate.id()))
               .filter(candidate -> tx.specOf(task).task().placement().allows(candidate))
               .min(
-                  Comparator.comparing((Node candidate) -> load(tx, candidate))
+                  Comparator.comparingLong((Node candidate) -> load(tx, candidate))
                       .thenComparing(Node::hostname));
       if (node.isPresent()) {
         waiting.remove(id);

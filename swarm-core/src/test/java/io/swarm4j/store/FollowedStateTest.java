@@ -66,7 +66,7 @@ class FollowedStateTest {
     loop.execute(() -> {
       StoreTransaction tx = store.begin();
       tx.put(Service.create(ids.service(), ServiceSpec.of(name, "nginx")));
-      var unused = store.commit(tx);
+      var _ = store.commit(tx);
     });
     time.settle();
   }

@@ -148,7 +148,7 @@ final class DiskState {
     }
     // Managers of earlier versions hold only the lock of Ratis. Its file may be opened only under
     // the directory's lock, because closing it would release a lock that this process holds.
-    try (DirectoryLock unused = lockDirectory();
+    try (var _ = lockDirectory();
         FileChannel lock =
             FileChannel.open(
                 group.resolve("in_use.lock"),

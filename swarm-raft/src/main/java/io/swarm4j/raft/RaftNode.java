@@ -410,7 +410,7 @@ final class RaftNode implements AutoCloseable {
       Division own = division;
       if (own != null && own.isLeader()) {
         // Only another leader can supply the keys. The next attempt repeats a failed request.
-        var unused = transferLeadership(null);
+        var _ = transferLeadership(null);
       }
     }
 
@@ -469,7 +469,7 @@ final class RaftNode implements AutoCloseable {
           options.id(),
           successor);
       // Ignores the result, because DiskWatch calls this method again if the transfer fails.
-      var unused = transferLeadership(successor);
+      var _ = transferLeadership(successor);
     }
 
     @Override

@@ -195,7 +195,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements LeaderReques
 
   /** Loads a snapshot whose key was missing at the start. Blocks until the key has been fetched. */
   void awaitSnapshotKey() {
-    var unused = applyAfterSnapshot(() -> ACCEPTED);
+    var _ = applyAfterSnapshot(() -> ACCEPTED);
   }
 
   @Override
@@ -280,7 +280,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements LeaderReques
 
   @Override
   public void reinitialize() throws IOException {
-    var unused =
+    var _ =
         apply(() -> {
           load();
           loader = Thread.currentThread();

@@ -40,7 +40,7 @@ class HangingDiskTest {
   void theLeaderGivesWayAndCatchesUpWhenItsDiskAnswers() throws Exception {
     TestRaftMember stalled = found("a", "b", "c");
     disk.hang(stalled.id());
-    var unused = stalled.write("held-up");
+    var _ = stalled.write("held-up");
 
     group.awaitLeaderAfter(stalled.term()).writeAndAwait("during");
     assertThat(stalled.leads()).isFalse();

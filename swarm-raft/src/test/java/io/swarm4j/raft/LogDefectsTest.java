@@ -91,7 +91,7 @@ class LogDefectsTest extends DefectsContract {
     @SuppressWarnings("try") // The listener of file operations only has to be registered.
     public List<String> check(int seed, Path folder) throws Exception {
       RandomFaults group = new RandomFaults(folder, 3, false, seed);
-      try (FileSteps unused = new FileSteps(group::fileStep)) {
+      try (FileSteps _ = new FileSteps(group::fileStep)) {
         group.run(1, () -> false);
         return List.of();
       } catch (AssertionError violation) {

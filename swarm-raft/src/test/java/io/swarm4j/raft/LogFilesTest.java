@@ -74,7 +74,7 @@ class LogFilesTest {
     Path group = directory.resolve(id).resolve(options.group().toString());
     Path snapshot = group.resolve("sm/snapshot." + plan.lastTerm() + "_" + plan.lastIndex());
     Files.createDirectories(snapshot.getParent());
-    var unused =
+    var _ =
         new SnapshotFile(new Seal(options.keys().ring(), Chance.secure()))
             .write(snapshot, plan.state());
     delete(group, "current/log_*");

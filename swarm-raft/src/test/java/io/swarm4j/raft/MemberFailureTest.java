@@ -48,7 +48,7 @@ class MemberFailureTest {
       leader.writeAndAwait("s" + i);
     }
     TestRaftMember newcomer = group.start(group.options("b").withMissingKeys(keys));
-    var unused = leader.log.add("b");
+    var _ = leader.log.add("b");
     return newcomer;
   }
 
@@ -109,6 +109,7 @@ class MemberFailureTest {
   }
 
   @Test
+  @SuppressWarnings("ReferenceEquality")
   void aNewcomerThatRatisClosesIsOpenedAgainAndCanBeAdded() throws Exception {
     TestRaftMember newcomer = group.start(group.options("b"));
     RaftServer first = server("b");

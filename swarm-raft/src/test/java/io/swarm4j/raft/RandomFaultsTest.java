@@ -48,7 +48,7 @@ class RandomFaultsTest {
   @SuppressWarnings("try")
   void managersApplyTheSameEntriesAndKeepEveryConfirmedWrite() throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();
-    try (FileSteps unused = new FileSteps(step -> running.forEach(group -> group.fileStep(step)))) {
+    try (FileSteps _ = new FileSteps(step -> running.forEach(group -> group.fileStep(step)))) {
       List<Callable<Void>> kinds =
           List.of(
               () -> runGroups(3, false),

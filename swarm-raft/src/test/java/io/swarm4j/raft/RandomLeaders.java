@@ -98,7 +98,7 @@ final class RandomLeaders {
   /** Makes all moves, and throws an {@link AssertionError} at the first violation. */
   @SuppressWarnings("try") // The listener of file operations only has to be registered.
   void run() throws Exception {
-    try (FileSteps unused = new FileSteps(step -> follower.fileStep(step))) {
+    try (FileSteps _ = new FileSteps(step -> follower.fileStep(step))) {
       start(directory.resolve(id));
       elect();
       replaceFirstLeader();

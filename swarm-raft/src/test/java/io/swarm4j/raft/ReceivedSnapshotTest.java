@@ -219,7 +219,7 @@ class ReceivedSnapshotTest {
     VoteFile.write(first.folder.resolve("current/raft-meta"), 4, "a");
     List<Path> copies = new CopyOnWriteArrayList<>();
 
-    try (FileSteps unused = crashes(first.home, copies)) {
+    try (var _ = crashes(first.home, copies)) {
       first.install(4, index);
       first.manager.await(
           "the deletion",
@@ -301,7 +301,7 @@ class ReceivedSnapshotTest {
     follower.awaitStateAt(1);
     AtomicBoolean failed = new AtomicBoolean();
 
-    try (FileSteps unused =
+    try (FileSteps _ =
         new FileSteps(step -> {
           if (Files.notExists(follower.folder.resolve("sm")) && !failed.get()) {
             failed.set(
@@ -388,7 +388,7 @@ class ReceivedSnapshotTest {
     assertThat(DiskState.read(old.home, keys).state().revision()).isEqualTo(last);
     List<Path> homes = new ArrayList<>();
 
-    try (FileSteps unused = crashes(old.home, homes)) {
+    try (var _ = crashes(old.home, homes)) {
       MetadataRepair.run(old.folder, Instant.EPOCH, List::of);
     }
 

@@ -191,7 +191,7 @@ class TcpTest {
     }
 
     CompletableFuture<Void> receiving = new CompletableFuture<>();
-    try (FileSteps unused =
+    try (FileSteps _ =
         new FileSteps(step -> {
           if (step.startsWith("Installing snapshot") && receiving.complete(null)) {
             throw new AssertionError("an error ends the call, so the transfer cannot complete");

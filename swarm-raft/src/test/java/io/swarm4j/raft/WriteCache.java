@@ -39,7 +39,7 @@ final class WriteCache extends TurboFilter implements AutoCloseable {
   private final String manager;
 
   /** Older threads belong to an earlier run of the manager, which may still be closing. */
-  private final long firstThread = new Thread(() -> {}).getId();
+  private final long firstThread = new Thread(() -> {}).threadId();
 
   private volatile CompletableFuture<Void> fastAgain = new CompletableFuture<>();
   private volatile Duration syncTime = Duration.ZERO;
@@ -94,7 +94,7 @@ final class WriteCache extends TurboFilter implements AutoCloseable {
       Marker marker, Logger logger, Level level, String text, Object[] args, Throwable failure) {
     if ("{}: flush {}".equals(text)
         && args[0].toString().startsWith(manager + "@")
-        && Thread.currentThread().getId() > firstThread) {
+        && Thread.currentThread().threadId() > firstThread) {
       try {
         observe(field(args[1], "out").get(args[1]));
       } catch (ReflectiveOperationException | IOException changed) {

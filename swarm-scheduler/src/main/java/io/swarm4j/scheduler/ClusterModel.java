@@ -157,7 +157,7 @@ final class ClusterModel {
     groups.sort(
         Comparator.comparing((List<Task> tasks) -> tasks.get(0).meta().createdAt())
             .thenComparing(tasks -> tasks.get(0).serviceId())
-            .thenComparing(tasks -> tasks.get(0).specVersion()));
+            .thenComparingLong(tasks -> tasks.get(0).specVersion()));
     groups.forEach(tasks -> tasks.forEach(task -> taskChanged(null, task, state)));
   }
 

@@ -116,7 +116,7 @@ record DockerFactory(Consumer<DockerRuntime.Builder> options)
             time.newThreads("swarm-docker-prepare")
                 .newThread(EngineConnection::prepareCommands)
                 .start();
-            var unused = engine.description();
+            var _ = engine.description();
             return engine;
           },
           engine::close);

@@ -72,7 +72,7 @@ class AnsweringContainersTest {
   }
 
   private void signal() {
-    var unused = swarm.tasks().exec("web.1", List.of("touch", "/tmp/go"), LIMIT);
+    var _ = swarm.tasks().exec("web.1", List.of("touch", "/tmp/go"), LIMIT);
   }
 
   @Test

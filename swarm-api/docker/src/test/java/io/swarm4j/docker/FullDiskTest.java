@@ -44,7 +44,7 @@ class FullDiskTest {
   /**
    * Mounts a 40 MB tmpfs before the engine starts, and unmounts it after the engine has stopped.
    */
-  private static final class SmallDisk implements BeforeAllCallback, AfterAllCallback {
+  static final class SmallDisk implements BeforeAllCallback, AfterAllCallback {
     final Path folder =
         Path.of(
             System.getProperty("java.io.tmpdir"), "swarm4j-disk-" + ProcessHandle.current().pid());

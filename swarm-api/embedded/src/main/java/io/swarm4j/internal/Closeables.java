@@ -71,6 +71,7 @@ public final class Closeables implements AutoCloseable {
   }
 
   /** Runs a step, and returns the first failure so far. */
+  @SuppressWarnings("ReferenceEquality")
   private static @Nullable Throwable attempt(Runnable step, @Nullable Throwable earlier) {
     try {
       step.run();

@@ -380,6 +380,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
    * Returns the swarm's image resolver, wrapped so that dependent stages never run on the
    * resolver's own threads.
    */
+  @SuppressWarnings("ReferenceEquality")
   public ImageResolver registry() {
     ImageResolver given = options.registry();
     return given == ImageResolver.NONE

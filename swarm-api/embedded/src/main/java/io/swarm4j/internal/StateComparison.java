@@ -89,7 +89,7 @@ public final class StateComparison implements AutoCloseable {
   }
 
   private void compareAndRepeat() {
-    var unused = compare().thenRun(() -> loop.schedule(period(), this::compareAndRepeat));
+    var _ = compare().thenRun(() -> loop.schedule(period(), this::compareAndRepeat));
   }
 
   private Duration period() {
@@ -141,7 +141,7 @@ public final class StateComparison implements AutoCloseable {
     CompletableFuture<Boolean> same = new CompletableFuture<>();
     open.add(same);
     loop.schedule(TIMEOUT, () -> same.cancel(false));
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(peer)
             .thenCompose(peers)
             .thenAcceptBoth(own, (theirs, ours) -> new Bridge(theirs, ours, same).begin())
@@ -222,7 +222,7 @@ public final class StateComparison implements AutoCloseable {
         decide();
       } else {
         AutoCloseable watch = store.feed().follow(older.revision(), work, this);
-        var unused = same.whenComplete((equal, failure) -> Closeables.quietly(watch));
+        var _ = same.whenComplete((equal, failure) -> Closeables.quietly(watch));
       }
     }
 

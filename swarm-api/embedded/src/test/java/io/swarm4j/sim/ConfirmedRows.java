@@ -419,6 +419,7 @@ final class ConfirmedRows {
   }
 
   /** Notes the slots of the writers and the assignments of tasks. Call it after each operation. */
+  @SuppressWarnings("ReferenceEquality")
   void observe() {
     Set<ServiceId> now = new HashSet<>();
     for (Service service : view().services()) {

@@ -47,7 +47,7 @@ class DiskFaultsTest {
   @MethodSource("faults")
   void anotherManagerTakesOverWhenTheLeadersDiskFails(Function<String, InjectedFault> fault) {
     fault.apply(leader).begin(cluster);
-    var unused = write("first");
+    var _ = write("first");
     cluster.pass(ofSeconds(6));
 
     assertThat(cluster.leaderName()).isNotNull().isNotEqualTo(leader);

@@ -54,15 +54,18 @@ class FollowedDataTest extends VolumeFixture {
     "prefers, zeta, 2"
   })
   void theReadersOfAStackStartBesideTheirWriter(String policy, String reader, int writers) {
-    String file =
-        """
-        x-policy: &policy {swarm4j.moves.local-data: %s}
-        services:
-          %s: {image: web, volumes: ["data:/data:ro"], deploy: {replicas: 4, labels: *policy}}
-          db: {image: db, volumes: ["data:/data"], deploy: {replicas: %d, labels: *policy}}
-        volumes: {data: {}}
-        """;
-    acme.stacks().deployText(file.formatted(policy, reader, writers), ComposeOptions.of("shop"));
+
+    acme.stacks()
+        .deployText(
+            """
+            x-policy: &policy {swarm4j.moves.local-data: %s}
+            services:
+              %s: {image: web, volumes: ["data:/data:ro"], deploy: {replicas: 4, labels: *policy}}
+              db: {image: db, volumes: ["data:/data"], deploy: {replicas: %s, labels: *policy}}
+            volumes: {data: {}}
+            """
+                .formatted(policy, reader, writers),
+            ComposeOptions.of("shop"));
     settle();
 
     assertThat(hosts("shop_db")).hasSize(writers).doesNotHaveDuplicates();

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("tools")
 class OtherJavaTest {
   private static final Path INSTALLED = Path.of("/usr/lib/jvm");
-  private static final int OLDEST = 17;
+  private static final int OLDEST = 25;
 
   private static List<String> ours;
 

@@ -151,7 +151,7 @@ class WriteDefectsTest {
 
         @Override
         public CompletionStage<Void> propose(LogEntry entry) {
-          proposalListeners.getOrDefault(machine, unused -> {}).accept(entry);
+          proposalListeners.getOrDefault(machine, _ -> {}).accept(entry);
           return super.propose(entry);
         }
       };

@@ -30,8 +30,14 @@ class FiltersTest {
     String mount = ",\"Mounts\":[{\"Type\":\"volume\",\"Source\":\"data\",\"Target\":\"/data\"}]";
     String network = ",\"Networks\":[{\"Target\":\"used\"}]";
     for (String name : List.of("used", "free", "kept")) {
-      String body = "{\"Name\":\"%s\",\"Driver\":\"overlay\",\"Labels\":{\"l\":\"%s\"}}";
-      assertThat(fixture.post("/networks/create", body.formatted(name, name)).status())
+
+      assertThat(
+              fixture
+                  .post(
+                      "/networks/create",
+                      "{\"Name\":\"%s\",\"Driver\":\"overlay\",\"Labels\":{\"l\":\"%s\"}}"
+                          .formatted(name, name))
+                  .status())
           .isEqualTo(201);
     }
     create(ApiFixture.service("many", TASKS, "", network), "many");

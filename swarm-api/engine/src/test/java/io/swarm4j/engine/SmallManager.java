@@ -100,25 +100,24 @@ final class SmallManager {
 
   private static String run(Swarm swarm, String command) {
     List<String> names = IntStream.range(0, TENANTS).mapToObj(i -> "t" + i).toList();
-    switch (command) {
+    return switch (command) {
       case "create" -> {
         names.forEach(name -> swarm.scopes().create(name, ScopeQuota.NONE));
         swarm.scopes().create("quiet", ScopeQuota.NONE);
-        return "created";
+        yield "created";
       }
       case "remove" -> {
         swarm.scopes().list().forEach(scope -> swarm.scopes().remove(scope.name()));
-        return swarm.await(view -> view.scopes().isEmpty(), LIMIT) ? "removed" : "not removed";
+        yield swarm.await(view -> view.scopes().isEmpty(), LIMIT) ? "removed" : "not removed";
       }
       case "clear" -> {
         swarm.services().list().forEach(each -> swarm.services().remove(each.name()));
         swarm.configs().list().forEach(each -> swarm.configs().remove(each.spec().name()));
-        return swarm.await(view -> view.services().isEmpty(), LIMIT) ? "removed" : "not removed";
+        yield swarm.await(view -> view.services().isEmpty(), LIMIT) ? "removed" : "not removed";
       }
-      case "replicas" -> {
-        // A single one of these services is too large, so no round can ever succeed.
-        return fill(names.stream().map(swarm.scopes()::open).toList(), command);
-      }
+      case "replicas" ->
+          // A single one of these services is too large, so no round can ever succeed.
+          fill(names.stream().map(swarm.scopes()::open).toList(), command);
       default -> {
         boolean asOperator = command.startsWith("operator ");
         List<Swarm> callers =
@@ -128,9 +127,9 @@ final class SmallManager {
         do {
           outcome = fill(callers, command.replaceFirst("^operator ", ""));
         } while (outcome.startsWith("0 rounds") && !swarm.await(view -> false, RETRY));
-        return outcome;
+        yield outcome;
       }
-    }
+    };
   }
 
   /**

@@ -63,7 +63,7 @@ final class SharedSwarm implements AutoCloseable {
   static SharedSwarm ofFactory(RealSwarm swarm, ExtensionContext factory)
       throws InterruptedException {
     SharedSwarm shared = new SharedSwarm(swarm);
-    var unused = shared.scopes.enter(factory.getUniqueId(), Kind.TEST);
+    var _ = shared.scopes.enter(factory.getUniqueId(), Kind.TEST);
     return shared;
   }
 
@@ -225,7 +225,7 @@ final class SharedSwarm implements AutoCloseable {
   }
 
   void beforeEach(ExtensionContext test) throws InterruptedException {
-    var unused = enter(test, Kind.TEST);
+    var _ = enter(test, Kind.TEST);
     scopes.adoptFaultsOfConstructors();
     prepare(test, used);
     used = true;

@@ -58,7 +58,7 @@ final class SpringBeans {
    * constructor.
    */
   static void load(ExtensionContext type) {
-    var unused = contextOf(type.getRequiredTestClass(), type);
+    var _ = contextOf(type.getRequiredTestClass(), type);
   }
 
   /**

@@ -88,7 +88,7 @@ final class Step {
   static void whenOver(Runnable action) {
     Step step = CURRENT.get();
     if (step != null && step.isOfThisThread()) {
-      var unused = step.over.thenRun(action);
+      var _ = step.over.thenRun(action);
     }
   }
 

@@ -179,6 +179,7 @@ class ApplicationInTestTest {
         stack = STACK,
         excludedServices = {"console", "db"},
         properties = "documents.port=${documents:27017}")
+    @SuppressWarnings("ReferenceEquality")
     void isReachedByNameAndThroughFaults(Faults faults) throws IOException {
       try (Socket task = caller.connect("documents", 27017);
           Socket test = new Socket("localhost", Integer.getInteger("documents.port"))) {

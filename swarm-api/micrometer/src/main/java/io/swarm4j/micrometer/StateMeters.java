@@ -102,6 +102,7 @@ final class StateMeters {
    * Increments the roll-out counters for each update or rollback of the service that has reached an
    * outcome with this change.
    */
+  @SuppressWarnings("ReferenceEquality")
   void changed(@Nullable Service before, @Nullable Service after) {
     if (after == null || (before != null && before.rollouts() == after.rollouts())) {
       return;

@@ -315,7 +315,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     Timer next = loop.schedule(CHECK_INTERVAL, this::check);
     if (node.status().state() == State.WORKER && formationServer == null) {
       // Ignores a failure, because the next check tries again.
-      var unused = step(this::listenAsWorker);
+      var _ = step(this::listenAsWorker);
     }
     // This call also lets the node notice that it has become ready.
     List<String> problems = new ArrayList<>(troublesOfNode.get());
@@ -681,8 +681,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     if (part != null
         && MemberReplacement.surplus(part.view(), members, settings.time().now()) != null) {
       // The result is ignored, because this method is called again if the attempt fails.
-      var unused =
-          part.manager().control().submit(tx -> MemberReplacement.releaseSurplus(tx, members));
+      var _ = part.manager().control().submit(tx -> MemberReplacement.releaseSurplus(tx, members));
     }
   }
 

@@ -103,7 +103,7 @@ class DamagedMemberTest {
     try (Stream<Path> all = Files.walk(directory)) {
       return all.filter(Files::isRegularFile)
           .filter(file -> !file.getFileName().toString().contains("lock"))
-          .sorted(Comparator.comparing(file -> file.toFile().lastModified()))
+          .sorted(Comparator.comparingLong(file -> file.toFile().lastModified()))
           .collect(
               Collectors.toMap(
                   file -> file.getFileName().toString().replaceAll("[0-9]+", "#"),

@@ -220,7 +220,7 @@ final class FailingThreadStarts {
       Records<String> probes = swarm.records("probe", Records.Codec.TEXT);
       String name = UUID.randomUUID().toString();
       Set<String> seen = ConcurrentHashMap.newKeySet();
-      var unused = probes.watch((changed, value) -> seen.add(changed));
+      var _ = probes.watch((changed, value) -> seen.add(changed));
       probes.put(name, "written");
       TestCluster.await(() -> seen.contains(name) || node.failure().isPresent(), () -> "no event");
       assertThat(swarm.awaitAsync(view -> false, moment)).succeedsWithin(TestNodes.LIMIT);

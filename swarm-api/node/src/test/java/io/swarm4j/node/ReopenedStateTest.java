@@ -75,7 +75,7 @@ class ReopenedStateTest {
     try (Swarm swarm = open(managers)) {
       Records<String> notes = swarm.records("note", TEXT);
       Thread.currentThread().interrupt();
-      var unused = catchThrowable(() -> notes.put("uncertain", ""));
+      var _ = catchThrowable(() -> notes.put("uncertain", ""));
       assertThat(Thread.interrupted()).isTrue();
       notes.put("confirmed", "kept");
       Thread.currentThread().interrupt();

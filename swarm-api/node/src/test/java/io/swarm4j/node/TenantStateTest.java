@@ -162,7 +162,7 @@ class TenantStateTest {
     List<Swarm> tenant = tenant("removed");
     notes(tenant.get(0)).put("old", "x");
     Map<String, String> cache = new ConcurrentHashMap<>();
-    try (var unused = watch(tenant.get(1), cache)) {
+    try (var _ = watch(tenant.get(1), cache)) {
       TestCluster.await(() -> cache.containsKey("old"), () -> cache);
       managers.get(0).swarm().scopes().remove("removed");
       TestCluster.await(cache::isEmpty, () -> cache);
@@ -174,7 +174,7 @@ class TenantStateTest {
     List<Swarm> tenant = tenant("demoted");
     notes(tenant.get(0)).put("old", "x");
     Map<String, String> cache = new ConcurrentHashMap<>();
-    try (var unused = watch(tenant.get(2), cache)) {
+    try (var _ = watch(tenant.get(2), cache)) {
       TestCluster.await(() -> cache.containsKey("old"), () -> cache);
       setRoleOfLastNode(NodeRole.WORKER);
       notes(tenant.get(0)).remove("old");

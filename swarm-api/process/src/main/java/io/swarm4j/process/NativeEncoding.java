@@ -21,9 +21,8 @@ record NativeEncoding(Charset charset) {
     if (OperatingSystems.isWindows()) {
       return UTF_8; // Windows passes arguments as Unicode, regardless of the code page.
     }
-    String property = Runtime.version().feature() < 18 ? "file.encoding" : "sun.jnu.encoding";
     try {
-      return Charset.forName(System.getProperty(property, UTF_8.name()));
+      return Charset.forName(System.getProperty("sun.jnu.encoding", UTF_8.name()));
     } catch (IllegalArgumentException unknown) {
       return UTF_8; // Falls back to UTF-8, as the JVM does.
     }

@@ -98,7 +98,7 @@ final class ProcFs {
       return MarkedProcesses.allPids();
     } catch (IOException failure) {
       // Unlike File.list, a directory stream reports whether access to /proc is denied.
-      try (DirectoryStream<Path> unused = Files.newDirectoryStream(PROC)) {
+      try (var _ = Files.newDirectoryStream(PROC)) {
         throw failure;
       } catch (AccessDeniedException hidden) {
         return List.of();

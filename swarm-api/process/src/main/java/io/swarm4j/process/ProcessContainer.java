@@ -440,7 +440,7 @@ final class ProcessContainer extends SteppedContainer implements TaskLease.Guard
       return;
     }
     Duration next = pause.compareTo(MAX_PORT_INTERVAL) < 0 ? pause.plus(pause.dividedBy(4)) : pause;
-    var unused =
+    var _ =
         work.call(() -> ListeningSockets.portsAt(TaskAddresses.first(context)))
             .thenAcceptAsync(
                 ports -> {

@@ -60,6 +60,7 @@ final class TaskLauncher {
    */
   private final Map<String, String> placeholders = new LinkedHashMap<>();
 
+  @SuppressWarnings("ReferenceEquality")
   TaskLauncher(
       TaskContext context,
       ProcessImages.Entry image,
@@ -85,6 +86,7 @@ final class TaskLauncher {
     return context.service().task().container();
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private Map<String, String> environment() {
     Map<String, String> all = new LinkedHashMap<>();
     all.put("PATH", Executables.PATH);
@@ -149,6 +151,7 @@ final class TaskLauncher {
         translated ? ports.translate(origin, before, local, beside) : local, placeholders);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private List<String> mapped(List<String> words, boolean beside) {
     boolean copies =
         extension != TaskExtension.NONE

@@ -136,7 +136,7 @@ class EmbeddedWriterTest {
           var container = db.task().container().withCommand(List.of("sh", "-c", WRITER, share));
           swarm.services().create(db.withTask(db.task().withContainer(container)));
         }
-        var unused = System.in.read();
+        var _ = System.in.read();
       }
     }
   }

@@ -446,10 +446,8 @@ class ProcessRuntimeTest {
     InputPipe typed = new InputPipe(credit -> {});
     ByteArrayOutputStream out =
         new ByteArrayOutputStream() {
-          /**
-           * Types the input only after the prompt, because the echo of earlier input could split an
-           * output line.
-           */
+          // Types the input only after the prompt, because the echo of earlier input could split an
+          // output line.
           @Override
           public synchronized void write(byte[] bytes, int offset, int length) {
             super.write(bytes, offset, length);

@@ -8,6 +8,7 @@ import io.swarm4j.node.TestCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -219,7 +220,7 @@ class SettingsTest {
   @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "ISO-8859-1"})
   void theFileMayBeInAnyEncoding(String charset) throws IOException {
     String text = "# Gr\u00f6\u00dfe\r\njoin = '@/run/token' 127.0.0.1:2377 # \u00fcber m1\r\n";
-    Path file = Files.write(folder.resolve("node.conf"), text.getBytes(charset));
+    Path file = Files.write(folder.resolve("node.conf"), text.getBytes(Charset.forName(charset)));
 
     assertThat(
             parse(Map.of(), "--config", file.toString())

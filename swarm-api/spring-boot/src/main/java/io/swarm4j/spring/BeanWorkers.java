@@ -225,6 +225,7 @@ final class BeanWorkers
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void startWorkers() {
     List<String> automatic =
         gate.specs().stream().filter(WorkerSpecs::startsByItself).map(ServiceSpec::name).toList();
@@ -264,6 +265,7 @@ final class BeanWorkers
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public void onApplicationEvent(ContextClosedEvent event) {
     closing |= event.getApplicationContext() == context;
     // Stops the application's singletons and jobs if the Spring context is closed after it was

@@ -172,7 +172,7 @@ class WorkerSettingsTest {
             thread.setDaemon(true);
             return thread;
           });
-      var unused = timer.schedule(() -> {}, 1, TimeUnit.DAYS);
+      var _ = timer.schedule(() -> {}, 1, TimeUnit.DAYS);
       poller.complete(timer);
       lease.awaitEnd();
     }

@@ -285,7 +285,7 @@ public final class LeaseGuard {
 
     /** Waits until the supervision is over, or until the next check is due. */
     void awaitEnd() throws InterruptedException {
-      var unused = over.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      var _ = over.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     void supervise() {

@@ -13,8 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The instructions of the methods of one class, as far as {@link ExecutorTrace} needs them. The
- * format is that of chapters 4 and 6 of the JVM specification. Java 17 has no API for it, and this
- * module takes no libraries.
+ * format is that of chapters 4 and 6 of the JVM specification.
  */
 final class ClassCode {
   /** The length of each instruction by opcode, or 0 if the length varies. */

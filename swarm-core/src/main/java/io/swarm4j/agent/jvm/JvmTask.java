@@ -315,8 +315,7 @@ public interface JvmTask {
 
   /**
    * Registers executors to be shut down with {@link ExecutorService#shutdownNow} when this task
-   * ends. The task has not ended until they have terminated. This overload exists because executors
-   * are not {@link AutoCloseable} before Java 19.
+   * ends. The task has not ended until they have terminated.
    *
    * @param <T> the type of the first executor
    * @param executor the first executor

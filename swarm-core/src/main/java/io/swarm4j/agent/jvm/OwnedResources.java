@@ -28,7 +28,7 @@ final class OwnedResources {
    * immediately.
    */
   void own(AutoCloseable resource) {
-    // Executors are AutoCloseable since Java 19, but their close() waits for the work instead of
+    // The close() of an executor waits for the work instead of
     // interrupting it.
     AutoCloseable closing =
         resource instanceof ExecutorService executor ? new OwnedExecutor(executor) : resource;

@@ -94,9 +94,6 @@ final class ServedSocket extends Socket {
   }
 
   @Override
-  // Socket.close is synchronized only in Java 17, and this override has no state that needs the
-  // lock.
-  @SuppressWarnings("UnsynchronizedOverridesSynchronized")
   public void close() throws IOException {
     if (!silent) {
       super.close();

@@ -57,7 +57,7 @@ final class StackDumps {
     synchronized (this) {
       joined = Objects.requireNonNullElse(open, own);
       open = joined;
-      threads.forEach(thread -> joined.ids.add(thread.getId()));
+      threads.forEach(thread -> joined.ids.add(thread.threadId()));
     }
     if (joined.equals(own)) {
       serve(own);

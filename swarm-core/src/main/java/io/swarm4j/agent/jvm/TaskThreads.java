@@ -167,7 +167,7 @@ final class TaskThreads {
     List<Thread> unexamined = new ArrayList<>();
     boolean calm = working.isEmpty();
     for (Thread thread : others) {
-      ThreadInfo dump = dumps.get(thread.getId());
+      ThreadInfo dump = dumps.get(thread.threadId());
       if (!ownership.mayWorkForTheTask(thread)) {
         idle.add(thread);
       } else if (dump == null) {
@@ -283,14 +283,16 @@ final class TaskThreads {
     Map<Long, Long> before = new HashMap<>(measured);
     measured.clear();
     for (Thread thread : unspawnedThreads()) {
-      Long earlier = before.remove(thread.getId());
-      measured.put(thread.getId(), Math.max(earlier == null ? 0 : earlier, cpuNanos(thread)));
+      Long earlier = before.remove(thread.threadId());
+      measured.put(thread.threadId(), Math.max(earlier == null ? 0 : earlier, cpuNanos(thread)));
     }
     nanosOfEnded += before.values().stream().mapToLong(Long::longValue).sum();
   }
 
   private static long cpuNanos(Thread thread) {
     ThreadMXBean bean = ManagementFactory.getThreadMXBean();
-    return bean.isThreadCpuTimeSupported() ? Math.max(0, bean.getThreadCpuTime(thread.getId())) : 0;
+    return bean.isThreadCpuTimeSupported()
+        ? Math.max(0, bean.getThreadCpuTime(thread.threadId()))
+        : 0;
   }
 }

@@ -274,7 +274,7 @@ final class Teardown {
     List<Thread> shown = working.stream().limit(MAX_THREADS).toList();
     Map<Long, ThreadInfo> dumps = StackDumps.SHARED.of(shown);
     shown.stream()
-        .flatMap(thread -> Stream.ofNullable(dumps.get(thread.getId())))
+        .flatMap(thread -> Stream.ofNullable(dumps.get(thread.threadId())))
         .map(Teardown::describe)
         .forEach(parts::add);
     if (working.size() > MAX_THREADS) {

@@ -21,11 +21,6 @@ import java.util.function.Supplier;
  * under an id that is drawn at the same moment, and is the neighbour of the new thread's id.
  */
 final class ThreadCreations {
-  /**
-   * Java 17 and 18 assign a thread's id after the thread-local values, and later versions before.
-   */
-  private static final int DIRECTION = Runtime.version().feature() < 19 ? 1 : -1;
-
   /** How many ids other threads of the JVM may draw while one thread is being constructed. */
   private static final int MAX_DISTANCE = 64;
 
@@ -57,7 +52,10 @@ final class ThreadCreations {
   private final Creator ownThread = new Creator(true);
   private final Creator otherThread = new Creator(false);
 
-  /** The records by id times {@link #DIRECTION}, so that each record precedes its thread. */
+  /**
+   * The records by their negated id. A thread gets its id before its thread-local values, so each
+   * record precedes its thread in this order.
+   */
   private final NavigableMap<Long, Purpose> records = new TreeMap<>();
 
   private int pruneAt = 2 * RECENT;
@@ -99,16 +97,15 @@ final class ThreadCreations {
   }
 
   private static long position(Thread thread) {
-    return DIRECTION * thread.getId();
+    return -thread.threadId();
   }
 
   private synchronized void record(long id, Purpose purpose) {
-    records.put(DIRECTION * id, purpose);
+    records.put(-id, purpose);
     if (records.size() >= pruneAt) {
       Set<Long> needed = new HashSet<>();
       liveThreads.get().forEach(thread -> needed.add(records.lowerKey(position(thread))));
-      Set<Long> newestFirst = DIRECTION > 0 ? records.descendingKeySet() : records.keySet();
-      newestFirst.stream().limit(RECENT).forEach(needed::add);
+      records.keySet().stream().limit(RECENT).forEach(needed::add);
       records.keySet().retainAll(needed);
       pruneAt = 2 * records.size();
     }
@@ -125,9 +122,9 @@ final class ThreadCreations {
     /** Records the thread under construction, and returns the creator that stands for it. */
     Creator constructsThread() {
       // Draws the id as close as possible to the moment at which the new thread draws its own.
-      long early = DIRECTION < 0 ? RealThread.drawId() : 0;
+      long id = RealThread.drawId();
       Purpose purpose = ofTheTask ? purpose() : Purpose.POSSIBLY_SHARED;
-      record(DIRECTION < 0 ? early : RealThread.drawId(), purpose);
+      record(id, purpose);
       return purpose == Purpose.POSSIBLY_SHARED ? otherThread : ownThread;
     }
 

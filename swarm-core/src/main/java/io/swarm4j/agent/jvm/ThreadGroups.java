@@ -10,10 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lends thread groups to the tasks of one runtime. This class is thread-safe.
  *
- * <p>Java 17 keeps a thread group until it is destroyed. No group may be destroyed, because a
- * library's thread factory can outlive the task that has created it, and still use its group. A
- * group is therefore lent again once it is empty. It stays with its service, so that the threads of
- * such a factory never count for other code.
+ * <p>A library's thread factory can outlive the task that has created it, and still use its group.
+ * A group is lent again once it is empty. It stays with its service, so that the threads of such a
+ * factory never count for other code.
  */
 final class ThreadGroups {
   /** The number of recently used services whose groups are kept. */
@@ -80,10 +79,8 @@ final class ThreadGroups {
     return new Loan(service, new ThreadGroup("swarm-task"), false);
   }
 
-  /** Checks that no task has lowered the group's priority, or has let Java 17 destroy the group. */
-  @SuppressWarnings("removal")
+  /** Checks that no task has lowered the group's priority. */
   private static boolean isUnchanged(ThreadGroup group) {
-    return (Runtime.version().feature() >= 19 || !(group.isDaemon() || group.isDestroyed()))
-        && group.getMaxPriority() == group.getParent().getMaxPriority();
+    return group.getMaxPriority() == group.getParent().getMaxPriority();
   }
 }

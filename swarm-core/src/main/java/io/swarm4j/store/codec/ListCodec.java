@@ -26,6 +26,7 @@ final class ListCodec extends ContainerCodec {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   Object atLevel(Object value, @Nullable Object known, int level) {
     List<?> list = (List<?>) value;
     List<?> old = known == null ? List.of() : (List<?>) known;

@@ -47,6 +47,7 @@ final class MapCodec extends ContainerCodec {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   Object atLevel(Object value, @Nullable Object known, int level) {
     Map<?, ?> old = known == null ? Map.of() : (Map<?, ?>) known;
     Map<Object, Object> older = new LinkedHashMap<>();

@@ -76,6 +76,7 @@ final class RecordValueCodec extends ValueCodec {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   Object atLevel(Object value, @Nullable Object known, int level) {
     if (value == known) {
       return value;
@@ -146,6 +147,7 @@ final class RecordValueCodec extends ValueCodec {
     return values;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private @Nullable Object atLevel(
       int component, @Nullable Object value, @Nullable Object known, int level) {
     if (value == known && value != null) {

@@ -40,6 +40,7 @@ final class SetCodec extends ContainerCodec {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   Object atLevel(Object value, @Nullable Object known, int level) {
     Set<Object> older = new LinkedHashSet<>();
     boolean same = true;

@@ -149,7 +149,7 @@ final class HiddenValues {
    */
   private static Map<String, String> values(ServiceSpec spec) {
     Map<String, String> values = new HashMap<>();
-    ServiceSpec unused =
+    ServiceSpec _ =
         replace(
             spec,
             (key, value) -> {

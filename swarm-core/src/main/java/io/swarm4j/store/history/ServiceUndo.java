@@ -52,6 +52,7 @@ record ServiceUndo(
         before.canarySlots());
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private static List<SpecRevision> dropped(Service before, Service after) {
     if (before.history() == after.history() && before.specVersion() == after.specVersion()) {
       return List.of();

@@ -23,6 +23,7 @@ public final class RealThread extends Thread {
    *     threads, so only the name counts then
    * @param prefix the prefix of the names of the component's threads
    */
+  @SuppressWarnings("ReferenceEquality")
   public static boolean isCurrentOf(Time time, String prefix) {
     Thread current = Thread.currentThread();
     return current.getName().startsWith(prefix)
@@ -31,7 +32,7 @@ public final class RealThread extends Thread {
 
   /** Consumes and returns the next thread id of the JVM, without starting a thread. */
   public static long drawId() {
-    return new Thread(null, null, "unstarted", 0, false).getId();
+    return new Thread(null, null, "unstarted", 0, false).threadId();
   }
 
   /** Blocks the calling thread until a moment of real time. An interrupt is kept for later. */

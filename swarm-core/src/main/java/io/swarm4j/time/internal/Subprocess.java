@@ -87,7 +87,7 @@ public final class Subprocess implements AutoCloseable {
 
   private static void checkFreeDescriptors(int count) throws IOException {
     if (count > 0) {
-      try (InputStream unused = new FileInputStream(NULL_DEVICE)) {
+      try (var _ = new FileInputStream(NULL_DEVICE)) {
         checkFreeDescriptors(count - 1);
       }
     }
@@ -157,7 +157,7 @@ public final class Subprocess implements AutoCloseable {
 
   private void writeNow(byte[] bytes, boolean last) {
     OutputStream in = process.getOutputStream();
-    try (OutputStream unused = last ? in : null) {
+    try (var _ = last ? in : null) {
       in.write(bytes);
       in.flush();
     } catch (IOException endedEarly) {

@@ -26,7 +26,7 @@ public final class VitalLoops implements Time {
   public VitalLoops(Time time) {
     this.time = time;
     // The first use of a class allocates memory, so that use must not be in a catch clause below.
-    var unused = OutOfMemoryError.class.getName();
+    var _ = OutOfMemoryError.class.getName();
   }
 
   /** Returns the latest loss of a task. */

@@ -197,7 +197,7 @@ public final class Forwarder implements AutoCloseable {
      */
     private void onLoop(Runnable next) {
       if (results.add(result)) {
-        var unused = result.whenComplete((value, failure) -> ended());
+        var _ = result.whenComplete((value, failure) -> ended());
         context.failWhenAbandoned(result);
       }
       if (closed) {

@@ -99,6 +99,7 @@ public final class ReadBarrier implements AutoCloseable {
             manager.loop().execute(() -> answered(round, deadline, failure)));
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void answered(
       CompletableFuture<Void> round, MonotonicTime deadline, @Nullable Throwable failure) {
     UnavailableException broken = manager.store().failure().orElse(null);

@@ -74,7 +74,7 @@ final class ReplicaFreshness {
     CompletableFuture<@Nullable Void> fresh = new CompletableFuture<>();
     waiting.add(fresh);
     Timer timeout = loop.schedule(limit, () -> fresh.completeExceptionally(failure()));
-    var unused = fresh.whenComplete((done, failure) -> timeout.cancel());
+    var _ = fresh.whenComplete((done, failure) -> timeout.cancel());
     if (!asking) {
       ask();
     }
@@ -94,7 +94,7 @@ final class ReplicaFreshness {
     asking = !waiting.isEmpty();
     if (asking) {
       MonotonicTime asked = MonotonicTime.now(loop);
-      var unused =
+      var _ =
           barrier
               .get()
               .whenComplete((done, failure) -> loop.execute(() -> answered(asked, failure)));

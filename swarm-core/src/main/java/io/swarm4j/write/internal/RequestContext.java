@@ -92,7 +92,7 @@ public record RequestContext(
     // Unlike thenRun, anyOf unregisters itself when the step ends. The context would otherwise
     // retain
     // the step's outcome, which can refer to a copy of the state, until the whole call ends.
-    var unused =
+    var _ =
         CompletableFuture.anyOf(abandoned, step)
             .thenRun(() -> {
               if (!step.isDone()) {

@@ -17,7 +17,7 @@ class StackDumpsTest {
     Runnable dumpItself =
         () -> {
           Thread own = Thread.currentThread();
-          seen.add(dumps.of(List.of(own)).get(own.getId()).getThreadName());
+          seen.add(dumps.of(List.of(own)).get(own.threadId()).getThreadName());
         };
     List<Thread> callers =
         IntStream.range(0, 200).mapToObj(i -> new Thread(dumpItself, "caller" + i)).toList();

@@ -56,7 +56,7 @@ class TaskThreadsTest {
   private JvmRuntime runtime;
   private boolean fenced = true;
 
-  private enum End {
+  enum End {
     STOP,
     KILL,
     RETURN,
@@ -64,7 +64,7 @@ class TaskThreadsTest {
     EXIT
   }
 
-  private enum Start {
+  enum Start {
     SPAWN,
     THREAD,
     NAMED_DAEMON,
@@ -169,7 +169,7 @@ class TaskThreadsTest {
   }
 
   private void poll(ScheduledExecutorService pool) {
-    var unused = pool.scheduleAtFixedRate(this::note, 0, 20, MILLISECONDS);
+    var _ = pool.scheduleAtFixedRate(this::note, 0, 20, MILLISECONDS);
   }
 
   static Stream<Arguments> ways() {
@@ -200,7 +200,7 @@ class TaskThreadsTest {
     }
   }
 
-  private enum OwnPool {
+  enum OwnPool {
     DEFAULT_FACTORY,
     NAMING_FACTORY,
     FROM_A_METHOD,
@@ -227,37 +227,35 @@ class TaskThreadsTest {
   }
 
   private ExecutorService startPool(OwnPool way) {
-    switch (way) {
+    return switch (way) {
       case DEFAULT_FACTORY -> {
         ExecutorService pool = Executors.newFixedThreadPool(2);
         pool.execute(this::waitForInterrupt);
-        return pool;
+        yield pool;
       }
       case NAMING_FACTORY -> {
         ExecutorService pool = Executors.newFixedThreadPool(2, work -> new Thread(work, "own"));
         applicationPool.execute(() -> {});
         pool.execute(this::waitForInterrupt);
-        return pool;
+        yield pool;
       }
       case FROM_A_METHOD -> {
         ExecutorService pool = newPool();
         pool.execute(this::waitForInterrupt);
-        return pool;
+        yield pool;
       }
       case OF_A_HELPER -> {
         Poller poller = new Poller();
         poller.start();
-        return poller.pool;
+        yield poller.pool;
       }
       case FOR_A_FUTURE -> {
         ExecutorService pool = newPool();
         CompletableFuture.runAsync(this::waitForInterrupt, pool);
-        return pool;
+        yield pool;
       }
-      default -> {
-        return occupy(newPool());
-      }
-    }
+      default -> occupy(newPool());
+    };
   }
 
   @ParameterizedTest
@@ -278,7 +276,7 @@ class TaskThreadsTest {
     await(pool).shutdown();
   }
 
-  private enum Shared {
+  enum Shared {
     POOL,
     POOL_BESIDE_AN_OWN_ONE,
     POOL_OF_A_HELPER,
@@ -359,7 +357,7 @@ class TaskThreadsTest {
         task -> {
           startWorker(task, Start.THREAD);
           for (int i = 0; i < 2500; i++) {
-            var unused = new Thread(() -> {});
+            var _ = new Thread(() -> {});
           }
         };
 
@@ -406,7 +404,7 @@ class TaskThreadsTest {
         run(
             task -> {
               pool.complete(Executors.newSingleThreadScheduledExecutor());
-              var unused = pool.get().schedule(this::note, 3600, SECONDS);
+              var _ = pool.get().schedule(this::note, 3600, SECONDS);
             },
             End.STOP);
 
@@ -455,7 +453,7 @@ class TaskThreadsTest {
               }
               foreign.add(
                   ((ScheduledExecutorService) ofALibrary.get(1)).schedule(never, 3600, SECONDS));
-              var unused = HttpClient.newHttpClient();
+              var _ = HttpClient.newHttpClient();
               CompletableFuture.runAsync(
                       () -> {}, CompletableFuture.delayedExecutor(1, MILLISECONDS, Runnable::run))
                   .get();

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,7 +31,9 @@ class TextFileTest {
     String clean = "a = \u00e4\nb = \ud83d\udc80\n";
     for (String mark : List.of("", "\ufeff", "\ufeff\ufeff")) {
       for (String ending : List.of("\n", "\r\n", "\r", "\n\ufeff")) {
-        String text = TextFile.read(file((mark + clean.replace("\n", ending)).getBytes(charset)));
+        String text =
+            TextFile.read(
+                file((mark + clean.replace("\n", ending)).getBytes(Charset.forName(charset))));
 
         assertThat(TextFile.requireValid(text, 1)).isEqualTo(clean);
       }

@@ -274,7 +274,7 @@ class ForwarderTest {
     leader.loop().execute(leader.store()::close);
     assertThat(leader.isLeading()).isTrue();
 
-    var unused = Actor.as("ann", () -> write(forwarder(leader)));
+    var _ = Actor.as("ann", () -> write(forwarder(leader)));
     time.settle();
 
     assertThat(sent)
@@ -348,7 +348,7 @@ class ForwarderTest {
   void aRequestThatIsAbandonedWhileItWaitsNeverRuns() {
     List<CompletableFuture<StoredRecord>> burst = burst(forwarder, 1);
     RequestContext context = RequestContext.capture(time);
-    var unused = forwarder.submit(context, tx -> runs.incrementAndGet());
+    var _ = forwarder.submit(context, tx -> runs.incrementAndGet());
     time.settle();
 
     context.abandon();

@@ -5,7 +5,6 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.Future;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.UnavailableException;
@@ -262,8 +261,7 @@ public final class DnsServer implements AutoCloseable {
       } catch (RejectedExecutionException e) {
         // Ignores the rejection, because another thread has already shut down the loop.
       }
-      Future<?> unused =
-          loop.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = loop.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
     if (!loop.inEventLoop()) {
       try {

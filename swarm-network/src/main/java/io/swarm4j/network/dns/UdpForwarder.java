@@ -170,7 +170,7 @@ final class UdpForwarder implements AutoCloseable {
   private void watch(Pending pending) {
     queue.add(new Attempt(pending, pending.upstream, loop.ticker().nanoTime() + TIMEOUT.toNanos()));
     if (queue.size() == 1) {
-      Future<?> unused = loop.schedule(this::expire, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      Future<?> _ = loop.schedule(this::expire, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 
@@ -185,7 +185,7 @@ final class UdpForwarder implements AutoCloseable {
     }
     if (!queue.isEmpty()) {
       long wait = Math.max(1_000_000, queue.peek().deadline() - now);
-      Future<?> unused = loop.schedule(this::expire, wait, TimeUnit.NANOSECONDS);
+      Future<?> _ = loop.schedule(this::expire, wait, TimeUnit.NANOSECONDS);
     }
     sockets.values().forEach(each -> each.forEach(socket -> socket.forget(late)));
     late.forEach(Pending::tryNext);

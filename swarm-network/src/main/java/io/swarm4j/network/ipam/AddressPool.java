@@ -284,6 +284,7 @@ public final class AddressPool {
    *
    * @return false if {@code holder} does not own the address, in which case nothing changes
    */
+  @SuppressWarnings("ReferenceEquality")
   public boolean release(Ip ip, Id holder) {
     Id present = holder(ip);
     if (present != holder && !holder.equals(present)) {

@@ -80,7 +80,7 @@ final class Acceptor implements Watcher {
         PAUSE_MILLIS,
         cause.toString());
     watch.ignore(Watch.ACCEPT);
-    Future<?> unused =
+    Future<?> _ =
         loop.schedule(() -> watch.want(Watch.ACCEPT), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
   }
 

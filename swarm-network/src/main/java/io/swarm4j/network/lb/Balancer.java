@@ -252,8 +252,7 @@ public final class Balancer implements AutoCloseable {
         // is harmless, and close() still waits for the threads to exit.
       }
       for (ProxyLoop loop : loops) {
-        Future<?> unused =
-            loop.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = loop.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       }
     }
     if (loops.stream().noneMatch(ProxyLoop::inEventLoop)) {

@@ -135,7 +135,7 @@ final class BalancerReconciler {
   private void run(Request request, boolean partial, Supplier<Changes> changes) {
     running = request;
     long revision = request.config.revision();
-    CompletableFuture<?> unused =
+    CompletableFuture<?> _ =
         enforce(changes)
             .thenApplyAsync(
                 failures -> new Applied(revision, partial ? List.of() : listening(), failures),

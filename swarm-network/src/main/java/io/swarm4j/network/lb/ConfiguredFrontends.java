@@ -62,7 +62,7 @@ final class ConfiguredFrontends {
     if (!rivals.isEmpty()) {
       List<Frontend> together = new ArrayList<>(rivals.values());
       together.addAll(difference.added());
-      var unused = new BalancerConfig(0, together); // Throws an exception that names the conflicts.
+      var _ = new BalancerConfig(0, together); // Throws an exception that names the conflicts.
     }
   }
 }

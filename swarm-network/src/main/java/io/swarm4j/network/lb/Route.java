@@ -52,6 +52,7 @@ final class Route {
     return null;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   @Nullable Target pick(int turn, long client, Predicate<Target> eligible) {
     Target nearest = near.pick(turn, client, eligible);
     return nearest != null || near == all ? nearest : all.pick(turn, client, eligible);

@@ -22,7 +22,7 @@ interface Transport {
    * the JDK's transport otherwise.
    */
   static Transport best() {
-    if (!NativeAccess.isGranted()) {
+    if (!Transport.class.getModule().isNativeAccessEnabled()) {
       LoggerFactory.getLogger(Transport.class)
           .debug("Using the JDK's selector, because native epoll requires --enable-native-access");
       return new NioTransport();

@@ -218,7 +218,7 @@ final class UdpListener implements BoundSocket, Watcher {
   private void sweepLater() {
     if (!sweeping && !flows.isEmpty()) {
       sweeping = true;
-      io.netty.util.concurrent.Future<?> unused =
+      io.netty.util.concurrent.Future<?> _ =
           loop.schedule(this::sweep, idleNanos() / 2, TimeUnit.NANOSECONDS);
     }
   }

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -88,7 +87,7 @@ class ProxyLoopTest {
       CompletableFuture.runAsync(() -> begin(watch), loop).get(30, TimeUnit.SECONDS);
 
       loop.execute(() -> {
-        Future<?> unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
       });
 
       assertThat(loop.awaitTermination(30, TimeUnit.SECONDS)).isTrue();

@@ -196,7 +196,7 @@ final class EtcdTarget implements CommitTarget {
     CompletableFuture<Long> confirmed =
         new CompletableFuture<Long>().orTimeout(START_SECONDS, TimeUnit.SECONDS);
     while (!confirmed.isDone()) {
-      var unused = survivor.put(key, key).thenRun(() -> confirmed.complete(System.nanoTime()));
+      var _ = survivor.put(key, key).thenRun(() -> confirmed.complete(System.nanoTime()));
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
     }
     return (confirmed.join() - begun) / 1e9;

@@ -48,7 +48,7 @@ final class NodeBench {
         .filter(Objects::nonNull)
         .flatMap(Stream::of)
         .filter(file -> file.getName().matches(".*(?<!-image)\\.tar\\.gz"))
-        .max(Comparator.comparing(File::lastModified));
+        .max(Comparator.comparingLong(File::lastModified));
   }
 
   static List<Measurement> run(Extent extent) {

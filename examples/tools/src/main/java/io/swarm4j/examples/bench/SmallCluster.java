@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 /**
  * Runs three processes of {@link MemberApplication}, and a {@link PlainApplication} for comparison.
  * Each JVM is sized as in a container of 256 MiB, and each member gets that limit if this process
- * can set it. On Java 25 and later, the JVMs use compact object headers and an AOT cache.
+ * can set it. The JVMs use compact object headers and an AOT cache.
  */
 final class SmallCluster implements AutoCloseable {
   static final int MEBIBYTES = 256;
@@ -55,7 +55,7 @@ final class SmallCluster implements AutoCloseable {
     small.addAll(tuned ? RECOMMENDED : List.of());
     List<String> environment = tuned ? List.of("env", "MALLOC_ARENA_MAX=2") : List.of();
     List<String> member = new ArrayList<>(small);
-    if (Runtime.version().feature() >= 25 && !extent.smallest()) {
+    if (!extent.smallest()) {
       small.add("-XX:+UseCompactObjectHeaders");
       small.add("-cp");
       small.add(FirstTaskBench.jars(folder.path(), entry -> true));

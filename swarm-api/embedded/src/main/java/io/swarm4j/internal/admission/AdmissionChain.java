@@ -289,7 +289,7 @@ public final class AdmissionChain implements AutoCloseable {
     CompletableFuture<List<Proposal>> left = hooks.review(proposals, state);
     Runnable abort = () -> left.completeExceptionally(new UnavailableException(StateAccess.CLOSED));
     waiting.add(abort);
-    var unused = left.whenComplete((verdicts, failure) -> waiting.remove(abort));
+    var _ = left.whenComplete((verdicts, failure) -> waiting.remove(abort));
     return left;
   }
 

@@ -43,6 +43,7 @@ public final class ImagePins {
    * Resolves the image tags of the specs and then calls {@code next} with the digests. If no
    * resolver is configured, {@code next} is called immediately.
    */
+  @SuppressWarnings("ReferenceEquality")
   public static <T> CompletionStage<T> resolve(
       ImageResolver resolver,
       Collection<ServiceSpec> specs,
@@ -56,6 +57,7 @@ public final class ImagePins {
    * Resolves the image tags of all specs whose image has no digest yet. The stage never fails,
    * because a tag that cannot be resolved is logged and skipped.
    */
+  @SuppressWarnings("ReferenceEquality")
   public static CompletionStage<ImagePins> resolve(
       ImageResolver resolver, Collection<ServiceSpec> specs) {
     TreeSet<String> tags = new TreeSet<>();

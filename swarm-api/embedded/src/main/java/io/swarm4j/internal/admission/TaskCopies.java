@@ -211,11 +211,6 @@ final class TaskCopies {
     return bytes.orElse(0);
   }
 
-  /**
-   * Returns whether the cached job runs in {@code known} are the same objects as {@code runs}.
-   * Comparing run numbers would not be enough. If a request to start a run is rejected, the next
-   * run gets the same number.
-   */
   /** Returns values that no enqueued request exceeds, because its run starts without this check. */
   private static Map<String, String> longestArguments(JobPolicy policy) {
     String longest = "x".repeat(QueuedRequest.MAX_PARAMETER_BYTES);
@@ -225,6 +220,11 @@ final class TaskCopies {
     return values;
   }
 
+  /**
+   * Returns whether the cached job runs in {@code known} are the same objects as {@code runs}.
+   * Comparing run numbers would not be enough. If a request to start a run is rejected, the next
+   * run gets the same number.
+   */
   private static boolean areSame(List<WeakReference<JobRun>> known, List<JobRun> runs) {
     return known.size() == runs.size()
         && IntStream.range(0, runs.size()).allMatch(i -> known.get(i).refersTo(runs.get(i)));

@@ -44,7 +44,7 @@ final class ConditionWait {
     AutoCloseable watch =
         EndlessWatch.begin(state, loop, start, commit -> tests.wake(), gap -> tests.wake());
     if (!current) {
-      var unused = caughtUp.whenComplete((done, failure) -> tests.wake());
+      var _ = caughtUp.whenComplete((done, failure) -> tests.wake());
     }
     Timer limit =
         loop.schedule(
@@ -53,7 +53,7 @@ final class ConditionWait {
               late = true;
               tests.wake();
             });
-    var unused =
+    var _ =
         result.whenComplete((done, failure) -> {
           limit.cancel();
           Closeables.quietly(watch);

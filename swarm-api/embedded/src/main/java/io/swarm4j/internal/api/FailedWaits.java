@@ -147,7 +147,7 @@ public final class FailedWaits {
       Timer limit = access.after(FETCH_LIMIT, () -> result.complete(List.of()));
       AutoCloseable reading =
           access.logs(new LogSource.OfTask(task.id()), LogQuery.ALL.withTail(LINES), receiver);
-      var unused =
+      var _ =
           result.whenComplete((found, failure) -> {
             limit.cancel();
             Closeables.quietly(reading);

@@ -62,7 +62,7 @@ public final class FirstFailures {
           @Override
           public void lost(long revision) {
             if (!watches.isClosed()) {
-              var unused = followAll(); // The new watch ends with the watch loop.
+              var _ = followAll(); // The new watch ends with the watch loop.
             }
           }
         });

@@ -40,7 +40,7 @@ record GuardedVolumes(Host host, String nodeKey, NodeId node, Volumes volumes) i
 
   private CompletionStage<Boolean> removeIfUnused(RequestContext context, String name) {
     context.requireAwaited();
-    var unused = Lookup.TO_CHANGE.node(host.known(), nodeKey); // Fails for a short prefix.
+    var _ = Lookup.TO_CHANGE.node(host.known(), nodeKey); // Fails for a short prefix.
     View view = host.confined().known();
     List<Task> users =
         view.tasksOn(node).stream().filter(task -> isUser(task, name, view)).toList();

@@ -256,7 +256,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
     return all(host.view()).stream()
         .sorted(
             Comparator.comparing((T each) -> each.which().name())
-                .thenComparing(each -> each.which().version()))
+                .thenComparingInt(each -> each.which().version()))
         .map(this::shown)
         .toList();
   }

@@ -140,7 +140,7 @@ public final class Watches {
    * missed events are skipped and a warning is logged.
    */
   public AutoCloseable watch(BiConsumer<SwarmEvent, View> listener) {
-    var unused = catchUp();
+    var _ = catchUp();
     return EndlessWatch.begin(
         state,
         callbacks,

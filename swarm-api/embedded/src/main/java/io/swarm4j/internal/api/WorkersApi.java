@@ -130,7 +130,7 @@ public record WorkersApi(Host host) implements WorkerOperations {
         && attempts.stream().noneMatch(JobRun::isActive)
         && !stopped.test(view)) {
       // The transaction of the retry checks the condition again, and explains a timeout.
-      boolean unused =
+      var _ =
           host.watches()
               .await(
                   stopped, job.spec().task().container().effectiveStopGrace().plus(REPORT_LIMIT));

@@ -88,6 +88,6 @@ final class FinishedRuns implements AgentListener {
       // The status has no marks and no cause, because the swarm's feature level may not allow them.
       tx.put(task.withStatus(Redactor.cut(status).withMarks(Set.of()).withEndCause(null)));
     }
-    var unused = leader.store().commit(tx).thenRun(() -> uncommitted.remove(id));
+    var _ = leader.store().commit(tx).thenRun(() -> uncommitted.remove(id));
   }
 }

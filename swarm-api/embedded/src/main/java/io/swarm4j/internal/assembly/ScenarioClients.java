@@ -94,7 +94,7 @@ public final class ScenarioClients implements SimulatedCallers {
     String id = environment.get("id");
     if (id != null && environment.containsKey("SWARM_JOB_KEY")) {
       requests.began(id);
-      var unused = finished.thenAccept(done -> requests.ended(id, done));
+      var _ = finished.thenAccept(done -> requests.ended(id, done));
     }
   }
 
@@ -222,7 +222,7 @@ public final class ScenarioClients implements SimulatedCallers {
     }
 
     private void expect(String id, CompletionStage<?> result) {
-      var unused =
+      var _ =
           result.whenComplete((value, failure) -> {
             if (failure != null) {
               invariants.failed(id, Failures.cause(failure));

@@ -102,7 +102,7 @@ final class PacketSwitch implements PacketFaults {
       loop.execute(() -> {
         for (List<End> pair : List.copyOf(lines.keySet())) {
           if (pair.contains(ended)) {
-            lines.remove(pair).close();
+            Objects.requireNonNull(lines.remove(pair)).close();
           }
         }
       });

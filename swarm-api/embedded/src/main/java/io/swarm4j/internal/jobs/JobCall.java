@@ -172,7 +172,7 @@ final class JobCall {
     if (!call.result.isDone()) {
       Timer limit = call.loop.schedule(timeout, () -> call.giveUp(timeout));
       Runnable unregister = host.beforeClose(call::close);
-      var unused = call.result.whenComplete((done, failure) -> call.end(limit, unregister));
+      var _ = call.result.whenComplete((done, failure) -> call.end(limit, unregister));
       var unusedWithdrawal = context.abandoned().thenRun(call::leaveQueue);
       call.loop.execute(call::request);
     }

@@ -80,7 +80,7 @@ final class CommitBatch {
   CompletionStage<List<Long>> submit() {
     CompletableFuture<@Nullable Void> abandoned = new CompletableFuture<>();
     for (PendingCommit commit : commits) {
-      var unused = commit.context().abandoned().thenAccept(abandoned::complete);
+      var _ = commit.context().abandoned().thenAccept(abandoned::complete);
     }
     RequestContext first = commits.get(0).context();
     RequestContext context =

@@ -160,7 +160,7 @@ public final class CommitOrder {
       }
       alone.forEach(PendingCommit::sendAlone);
       if (!taken.isEmpty()) {
-        var unused =
+        var _ =
             batch
                 .submit()
                 .whenCompleteAsync(

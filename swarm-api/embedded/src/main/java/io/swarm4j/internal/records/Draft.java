@@ -240,6 +240,7 @@ final class Draft {
    * Returns whether the leader would commit this draft in the order of the calls. A draft that has
    * read something may have to be made again, and a registry or a hook may take any time to answer.
    */
+  @SuppressWarnings("ReferenceEquality")
   private boolean keepsOrder() {
     return reads.isEmpty()
         && (unresolved.isEmpty() || host.registry() == ImageResolver.NONE)

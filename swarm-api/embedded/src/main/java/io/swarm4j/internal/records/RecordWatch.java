@@ -55,7 +55,7 @@ final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
   }
 
   private void resumeAfter(CompletionStage<?> barrier) {
-    var unused =
+    var _ =
         barrier.whenComplete((done, failure) -> {
           if (failure == null) {
             View view = records.host().known();

@@ -114,13 +114,13 @@ public final class SharedEnqueues {
       }
       CompletableFuture<@Nullable Void> abandoned = new CompletableFuture<>();
       for (Waiter waiter : awaited) {
-        var unused = waiter.context().abandoned().thenAccept(abandoned::complete);
+        var _ = waiter.context().abandoned().thenAccept(abandoned::complete);
       }
       RequestContext first = awaited.get(0).context();
       RequestContext context =
           new RequestContext(first.actor(), first.time(), first.deadline(), abandoned);
       try {
-        var unused =
+        var _ =
             host.admit(context, tx -> write(tx, awaited))
                 .whenComplete((outcome, failure) -> answered(failure));
       } catch (RuntimeException failure) {

@@ -230,10 +230,10 @@ public final class TransactCall {
             .enter(host.scopeId(), context.actor(), ordersLaterCalls && !host.state().isLeading());
     if (own != null) {
       place = own;
-      var unused = result.whenComplete((revision, failure) -> own.leave());
+      var _ = result.whenComplete((revision, failure) -> own.leave());
     }
     if (mayOverlookRepeat()) {
-      var unused =
+      var _ =
           host.state()
               .caughtUp()
               .whenComplete((done, failure) -> offLoop(() -> attempt(failure == null)));
@@ -296,7 +296,7 @@ public final class TransactCall {
 
     void begin() {
       if (conflicts == 0) {
-        var unused = host.backlog().track(Backlog.CALL_BYTES + writes().bytes(), result);
+        var _ = host.backlog().track(Backlog.CALL_BYTES + writes().bytes(), result);
       }
       if (conflicts > 0 || place == null) {
         send();
@@ -304,7 +304,7 @@ public final class TransactCall {
       }
       // An abandoned call must release its data at once, even if its lane is stuck.
       context.failWhenAbandoned(result);
-      var unused = result.whenComplete((revision, failure) -> call.end(false));
+      var _ = result.whenComplete((revision, failure) -> call.end(false));
       place.fill(this);
     }
 

@@ -229,7 +229,7 @@ final class ChannelSink implements Sink {
   }
 
   private void close() {
-    var unused = channel.close();
+    var _ = channel.close();
   }
 
   @Override

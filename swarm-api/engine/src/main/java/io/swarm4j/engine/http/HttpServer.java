@@ -207,7 +207,7 @@ public final class HttpServer implements AutoCloseable {
             : "local";
     Runnable closer =
         () -> {
-          var unused = channel.close();
+          var _ = channel.close();
         };
     ClientConnections.Connection share =
         channel instanceof UnixChannel

@@ -99,7 +99,7 @@ final class ResponseWriter {
       // misses no later event.
       streamed.source().start(out);
     } catch (RuntimeException failed) {
-      var unused = context.close();
+      var _ = context.close();
       throw failed;
     }
     context.flush();

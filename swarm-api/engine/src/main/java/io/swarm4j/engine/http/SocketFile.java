@@ -63,7 +63,7 @@ public final class SocketFile {
                   + folder
                   + "; create it as root and give it to this user, or choose another path");
     }
-    var unused = isStale(path);
+    var _ = isStale(path);
   }
 
   /** Creates the missing folders above a socket, so that only this user can enter them. */

@@ -154,7 +154,7 @@ public final class Backups {
 
   private static void keepCopy(Path file, Path staged) throws IOException {
     Path copy = file.resolveSibling(file.getFileName() + ".previous");
-    var unused = holdsBackup(copy); // Refuses to overwrite a file of the user.
+    var _ = holdsBackup(copy); // Refuses to overwrite a file of the user.
     try (FileOutputStream out = new FileOutputStream(staged.toFile())) {
       Files.copy(file, out);
       out.getFD().sync();

@@ -73,7 +73,7 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
     open(directory -> {
       KeyVault keys = vault(directory);
       directory.beginRecovery(RaftLog.groupIn(directory.log()).orElse(plan.group()).toString());
-      var unused = RaftRecovery.forceNewGroup(plan, keys, settings.time());
+      var _ = RaftRecovery.forceNewGroup(plan, keys, settings.time());
       directory.update(memory -> memory.withRaft(memory.raft(), java.util.Map.of()));
       return directory;
     });

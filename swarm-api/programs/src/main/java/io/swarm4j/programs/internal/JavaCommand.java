@@ -164,6 +164,7 @@ final class JavaCommand {
    * Returns the class path of a class loader in delegation order, with the entries of its parents
    * first.
    */
+  @SuppressWarnings("ReferenceEquality")
   private static List<Path> classPathOf(@Nullable ClassLoader loader) {
     List<Path> entries = new ArrayList<>();
     if (loader == null || loader == ClassLoader.getSystemClassLoader()) {

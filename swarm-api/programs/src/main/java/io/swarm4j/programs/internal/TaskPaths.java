@@ -75,7 +75,7 @@ final class TaskPaths {
   }
 
   private static Stream<String> longestFirst(Map<String, Path> places) {
-    return places.keySet().stream().sorted(Comparator.comparing(String::length).reversed());
+    return places.keySet().stream().sorted(Comparator.comparingInt(String::length).reversed());
   }
 
   /**

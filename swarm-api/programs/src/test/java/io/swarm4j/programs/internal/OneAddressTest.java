@@ -46,12 +46,19 @@ class OneAddressTest {
   private static final String FEW_PORTS =
       "echo 40000 40299 > /proc/sys/net/ipv4/ip_local_port_range";
 
-  /** Returns this JDK, and the newest installed JDK if that one is newer. */
+  /** Returns this JDK, and the oldest and the newest installed JDK on which the agent runs. */
   static Stream<Path> jdks() throws IOException {
     Path own = JavaCommand.OWN_HOME;
-    try (Stream<Path> others = Files.list(own.getParent())) {
-      Path newest = others.max(Comparator.comparing(OneAddressTest::version)).orElse(own);
-      return version(newest) > version(own) ? Stream.of(own, newest) : Stream.of(own);
+    try (Stream<Path> installed = Files.list(own.getParent())) {
+      List<Path> sorted =
+          installed
+              .filter(home -> version(home) >= 17)
+              .sorted(Comparator.comparingInt(OneAddressTest::version))
+              .toList();
+      Stream<Path> others =
+          sorted.isEmpty() ? Stream.of() : Stream.of(sorted.get(0), sorted.get(sorted.size() - 1));
+      return Stream.concat(
+          Stream.of(own), others.filter(home -> version(home) != version(own)).distinct());
     }
   }
 

@@ -135,7 +135,7 @@ final class IsolationPlanner {
     ownRanges(state)
         .filter(range -> !isAddress(range))
         .distinct()
-        .sorted(Comparator.comparing(Subnet::first).thenComparing(Subnet::prefix))
+        .sorted(Comparator.comparing(Subnet::first).thenComparingInt(Subnet::prefix))
         .forEachOrdered(range -> {
           if (widest.isEmpty() || !widest.get(widest.size() - 1).covers(range)) {
             widest.add(range);

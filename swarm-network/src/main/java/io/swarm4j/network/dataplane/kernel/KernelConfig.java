@@ -115,6 +115,7 @@ public record KernelConfig(
    * All other components are unchanged. Callers compute the NAT rule changes from such copies, so
    * that the work depends only on how much two configurations differ.
    */
+  @SuppressWarnings("ReferenceEquality")
   KernelConfig without(KernelConfig other) {
     return new KernelConfig(
         revision,

@@ -13,6 +13,7 @@ import java.util.Set;
  */
 record ListDifference<T>(List<T> gone, List<T> added) {
 
+  @SuppressWarnings("ReferenceEquality")
   static <T> ListDifference<T> of(List<T> before, List<T> after) {
     if (before == after) {
       return new ListDifference<>(List.of(), List.of());
@@ -32,6 +33,7 @@ record ListDifference<T>(List<T> gone, List<T> added) {
     return new ListDifference<>(without(old, present), without(present, old));
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private static boolean isSame(Object one, Object other) {
     return one == other || one.equals(other);
   }

@@ -165,6 +165,7 @@ final class OverlayDevices {
    * <p>Only IPv4 addresses get a forwarding entry. Every endpoint with an IPv6 address also has an
    * IPv4 address with the same MAC address.
    */
+  @SuppressWarnings("ReferenceEquality")
   static Entries changes(List<Remote> before, Overlay overlay) {
     String vxlan = overlay.vxlan();
     List<Remote> after = overlay.remotes();

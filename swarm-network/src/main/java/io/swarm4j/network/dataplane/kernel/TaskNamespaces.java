@@ -159,6 +159,7 @@ final class TaskNamespaces {
    * if the task is new, or if its namespace or DNS redirection has changed. Returns the tasks for
    * which this was done.
    */
+  @SuppressWarnings("ReferenceEquality")
   private List<LocalTask> changeTables(List<LocalTask> before, List<LocalTask> after) {
     Map<String, LocalTask> old = new LinkedHashMap<>();
     before.forEach(task -> old.put(task.id(), task));

@@ -48,6 +48,7 @@ class KernelPlannerTest {
   private final Random random = new Random(1);
   private Map<String, List<Ip>> interfaces = Map.of();
 
+  @SuppressWarnings("ReferenceEquality")
   private static List<Change> changes(View before, View after) {
     Map<Object, StoreObject> old = new HashMap<>();
     before.objects().forEach(object -> old.put(object.id(), object));

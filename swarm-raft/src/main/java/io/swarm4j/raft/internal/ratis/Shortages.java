@@ -32,7 +32,7 @@ public final class Shortages {
       Pipe pipe = Pipe.open();
       pipe.sink().close();
       pipe.source().close();
-      var unused = ByteBuffer.allocateDirect(DIRECT_BYTES);
+      var _ = ByteBuffer.allocateDirect(DIRECT_BYTES);
       return Optional.empty();
     } catch (IOException | OutOfMemoryError missing) {
       return behind(manager, missing);

@@ -70,7 +70,7 @@ final class SnapshotTransfer {
       closed = true;
       context.detach(outer);
       if (interrupted) {
-        var unused = Thread.interrupted();
+        var _ = Thread.interrupted();
       }
     }
   }

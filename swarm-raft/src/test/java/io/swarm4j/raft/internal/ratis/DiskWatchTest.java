@@ -23,7 +23,7 @@ class DiskWatchTest implements DiskWatch.Member, DiskWatch.Findings {
 
   @BeforeEach
   void begin() {
-    var unused = new DiskWatch(this, TIMEOUT, time.newLoop("disk"), this);
+    var _ = new DiskWatch(this, TIMEOUT, time.newLoop("disk"), this);
   }
 
   @Test

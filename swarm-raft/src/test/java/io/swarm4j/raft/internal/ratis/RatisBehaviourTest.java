@@ -475,7 +475,7 @@ class RatisBehaviourTest {
     var append =
         new FutureTask<>(() -> follower.getRaftServer().appendEntries(entry(follower, 1, 6)));
 
-    try (var unused = ((RaftLogBase) follower.getRaftLog()).readLock()) {
+    try (var _ = ((RaftLogBase) follower.getRaftLog()).readLock()) {
       new Thread(append).start();
       PlainRatis.await(
           () -> follower.getInfo().getRoleInfoProto().getFollowerInfo().getOutstandingOp() > 0);
@@ -559,7 +559,7 @@ class RatisBehaviourTest {
             };
     RaftServer.Division member = ratis.of("a").lead();
 
-    var unused = ratis.submit(member, RaftClientRequest.writeRequestType());
+    var _ = ratis.submit(member, RaftClientRequest.writeRequestType());
 
     PlainRatis.await(() -> member.getInfo().getLifeCycleState() != LifeCycle.State.RUNNING);
     assertStays(MemberWatch.class, notices::isEmpty);

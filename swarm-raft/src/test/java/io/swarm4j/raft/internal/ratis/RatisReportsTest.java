@@ -95,7 +95,7 @@ class RatisReportsTest {
   @SuppressWarnings("try") // The lock only delays the append.
   void report3EntryIsAcknowledgedAfterAVoteForACandidateThatLacksIt() throws Exception {
     var append = new FutureTask<>(() -> server.appendEntries(append(1, entry(1, 6))));
-    try (var unused = ((RaftLogBase) follower.getRaftLog()).readLock()) {
+    try (var _ = ((RaftLogBase) follower.getRaftLog()).readLock()) {
       new Thread(append).start();
       while (follower.getInfo().getRoleInfoProto().getFollowerInfo().getOutstandingOp() == 0) {
         Thread.onSpinWait();

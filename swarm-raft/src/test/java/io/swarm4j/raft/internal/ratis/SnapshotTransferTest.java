@@ -143,7 +143,7 @@ class SnapshotTransferTest {
             new FileInfo(file, null), leader.getRaftLog().getLastEntryTermIndex());
     RaftPeer newcomer =
         RaftPeer.newBuilder().setId("b").setAddress("127.0.0.1:" + follower.getPort()).build();
-    var unused =
+    var _ =
         leader
             .getRaftServer()
             .setConfigurationAsync(

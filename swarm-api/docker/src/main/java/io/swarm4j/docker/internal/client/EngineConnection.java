@@ -179,10 +179,10 @@ public final class EngineConnection implements AutoCloseable {
   public static void prepareCommands() {
     for (Class<?> response :
         List.of(InspectImageResponse.class, InspectContainerResponse.class, Event.class)) {
-      var unused = COMMANDS.readerFor(response);
+      var _ = COMMANDS.readerFor(response);
     }
     for (Class<?> request : List.of(CreateContainerCmdImpl.class, HostConfig.class)) {
-      var unused = COMMANDS.writerFor(request);
+      var _ = COMMANDS.writerFor(request);
     }
   }
 

@@ -97,6 +97,7 @@ public final class EngineFailures {
    * Returns the engine's own error message, without the status prefix and the JSON around it. For
    * other failures, returns the message of the root cause.
    */
+  @SuppressWarnings("ReferenceEquality")
   public static String text(Throwable failure) {
     Throwable root = failure;
     while (!(root instanceof DockerException)

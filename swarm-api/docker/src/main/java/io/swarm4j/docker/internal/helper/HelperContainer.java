@@ -411,7 +411,7 @@ public final class HelperContainer implements PacketFaults.Namespace, AutoClosea
   private void accepted(int number, String[] callerAndPort) {
     Tunnel tunnel = newTunnel(number, new KafkaAddresses(Map.of()));
     Acceptor acceptor = Objects.requireNonNull(acceptors.get(Integer.valueOf(callerAndPort[1])));
-    var unused =
+    var _ =
         tools
             .work()
             .call(() -> {

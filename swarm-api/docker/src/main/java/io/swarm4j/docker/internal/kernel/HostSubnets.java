@@ -65,7 +65,7 @@ final class HostSubnets {
             .distinct()
             .sorted(
                 Comparator.comparing((Subnet route) -> PRIVATE.stream().noneMatch(route::overlaps))
-                    .thenComparing(Subnet::prefix)
+                    .thenComparingInt(Subnet::prefix)
                     .thenComparing(Subnet::address))
             .limit(MAX_COUNT)
             .toList();

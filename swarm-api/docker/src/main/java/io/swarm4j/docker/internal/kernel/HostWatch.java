@@ -82,7 +82,7 @@ final class HostWatch implements AutoCloseable {
               checkDataPath.run();
               return readRoutes();
             });
-    var unused = readRoutes();
+    var _ = readRoutes();
   }
 
   void start() {

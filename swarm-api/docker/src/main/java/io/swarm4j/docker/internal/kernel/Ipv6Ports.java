@@ -165,7 +165,7 @@ final class Ipv6Ports implements AutoCloseable {
     }
     if (relay != null) {
       Loop own = loop;
-      var unused =
+      var _ =
           relay
               .apply(new BalancerConfig(++revision, frontends))
               .thenAcceptAsync(this::logFailures, own);

@@ -68,7 +68,7 @@ final class DiskErasure {
   /** Records that a task keeps its disk after all. This has no effect if it is not expected. */
   synchronized void spare(TaskId task) {
     if (running.contains(task)) {
-      var unused = arrive(task, List.of());
+      var _ = arrive(task, List.of());
     }
   }
 

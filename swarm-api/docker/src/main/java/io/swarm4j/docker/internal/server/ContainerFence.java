@@ -84,7 +84,7 @@ record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required, 
     LOG.warn(
         "container={} has ended according to the engine, but still has processes, which are killed",
         container);
-    var unused =
+    var _ =
         tools
             .work()
             .call(() -> {

@@ -280,7 +280,7 @@ final class DockerContainer extends EngineTask
           }
           hasEnded(exit);
           if (server.unnamed().hasSpares()) {
-            var unused =
+            var _ =
                 server
                     .inspections()
                     .getRetryingServerErrors(

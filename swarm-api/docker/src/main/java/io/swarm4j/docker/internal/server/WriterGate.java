@@ -170,7 +170,7 @@ public final class WriterGate {
    */
   void review() {
     if (runningWriters().findAny().isPresent() && reviewDue.compareAndSet(false, true)) {
-      var unused =
+      var _ =
           server
               .inspections()
               .getRetryingServerErrors(

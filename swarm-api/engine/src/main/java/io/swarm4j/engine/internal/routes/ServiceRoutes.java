@@ -249,7 +249,7 @@ public final class ServiceRoutes {
     try {
       found = swarm.services().get(reference);
     } catch (NotFoundException missing) {
-      var unused = swarm.view(); // Fails with its own error if the caller's scope is missing.
+      var _ = swarm.view(); // Fails with its own error if the caller's scope is missing.
       // Docker's clients depend on the exact message, so it must have no suggestion.
       throw NotFoundException.of("service", reference);
     }

@@ -72,6 +72,6 @@ final class StalledClient implements Sink {
 
   @Override
   public void whenEnded(Runnable action) {
-    var unused = ended.thenRun(action);
+    var _ = ended.thenRun(action);
   }
 }

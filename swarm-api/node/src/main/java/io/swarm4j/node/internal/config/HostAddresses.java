@@ -59,7 +59,7 @@ public record HostAddresses(
       for (NetworkInterface link : Collections.list(NetworkInterface.getNetworkInterfaces())) {
         links.add(link.getName());
         link.getInterfaceAddresses().stream()
-            .sorted(Comparator.comparing(InterfaceAddress::getNetworkPrefixLength))
+            .sorted(Comparator.comparingInt(InterfaceAddress::getNetworkPrefixLength))
             .map(each -> entry(link, each.getAddress(), unstable))
             .forEach(all::add);
       }

@@ -73,6 +73,7 @@ public final class Renewal implements AutoCloseable {
    * Schedules the regular renewal, unless a renewal is already scheduled. This method can be called
    * from any thread.
    */
+  @SuppressWarnings("ReferenceEquality")
   public void start() {
     loop.execute(() -> {
       if (next == Timer.NONE) {

@@ -43,7 +43,10 @@ public final class AutolockReconciler {
   private final Disk disk;
   private final Supplier<CompletionStage<Void>> barrier;
   private final Supplier<CompletionStage<?>> changed;
+
+  @SuppressWarnings("UndefinedEquals") // The futures are compared by identity.
   private final Map<CompletableFuture<Void>, Payload> awaitedKeys = new HashMap<>();
+
   private CompletionStage<?> afterChange = CompletableFuture.completedFuture(null);
   private boolean current;
   private boolean busy;

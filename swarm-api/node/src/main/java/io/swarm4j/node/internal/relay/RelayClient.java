@@ -180,6 +180,7 @@ final class RelayClient implements AutoCloseable {
       call.request(1);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void probed(ManagedChannel asked, Status status) {
       if (ended) {
         return;
@@ -226,7 +227,7 @@ final class RelayClient implements AutoCloseable {
               .bind(new InetSocketAddress(place.address().toInetAddress(), place.port()));
       Channel opened = binding.channel();
       listener = opened;
-      var unused =
+      var _ =
           binding.addListener(done -> {
             if (!done.isSuccess()) {
               loop.execute(() -> unbound(opened, done.cause()));
@@ -234,6 +235,7 @@ final class RelayClient implements AutoCloseable {
           });
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void unbound(Channel failed, Throwable cause) {
       if (listener != failed) {
         return; // Ignores the failure, because the listener was closed before the bind completed.

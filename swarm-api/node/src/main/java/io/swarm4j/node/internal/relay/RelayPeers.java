@@ -105,6 +105,7 @@ final class RelayPeers implements AutoCloseable {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void ended(Peer peer, ManagedChannel channel) {
     watched.remove(channel);
     if (channels.get(peer) == channel) {

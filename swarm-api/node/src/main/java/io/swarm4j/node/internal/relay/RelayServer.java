@@ -222,7 +222,7 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
 
     void open(ChannelFuture connecting) {
       Channel opened = connecting.channel();
-      var unused =
+      var _ =
           connecting.addListener(done -> {
             if (!done.isSuccess()) {
               close(Status.UNAVAILABLE.withDescription(String.valueOf(done.cause())));

@@ -57,7 +57,7 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
 
   /** Closes a socket asynchronously. */
   static void close(Channel socket) {
-    var unused = socket.close();
+    var _ = socket.close();
   }
 
   /** Starts copying in both directions. */
@@ -122,7 +122,7 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     unwritten++;
-    var unused =
+    var _ =
         socket
             .writeAndFlush(Unpooled.wrappedBuffer(data))
             .addListener(written -> {
@@ -140,7 +140,7 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
    */
   private void shutdownOutputIfFlushed() {
     if (remoteInputEnded && unwritten == 0) {
-      var unused = ((DuplexChannel) socket).shutdownOutput().addListener(done -> endIfDone());
+      var _ = ((DuplexChannel) socket).shutdownOutput().addListener(done -> endIfDone());
     }
   }
 

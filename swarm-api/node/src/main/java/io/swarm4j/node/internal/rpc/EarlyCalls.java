@@ -37,6 +37,7 @@ public final class EarlyCalls {
    * ready to lead. The stage completes once the manager is ready, or when it is not the elected
    * leader. The stage fails if the caller cancels the gRPC call first.
    */
+  @SuppressWarnings("ReferenceEquality")
   public CompletionStage<@Nullable Void> decided() {
     if (manager.isLeading() || !elected.getAsBoolean()) {
       return CompletableFuture.completedFuture(null);

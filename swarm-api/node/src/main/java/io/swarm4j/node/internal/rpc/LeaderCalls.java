@@ -223,7 +223,7 @@ public final class LeaderCalls implements AutoCloseable {
       asking.put(this, asked);
       CompletableFuture<A> call = oneTry.apply(asked).toCompletableFuture();
       open.add(call);
-      var unused =
+      var _ =
           call.whenComplete((value, failure) -> {
             open.remove(call);
             loop.execute(() -> end(present, () -> answered(asked, value, failure)));

@@ -146,6 +146,7 @@ public final class ManagerClient implements AutoCloseable {
     return channel;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private synchronized ManagedChannel keep(Target target) {
     SslContext present = tls.get();
     CachedChannel known = kept.get(target);
@@ -165,6 +166,7 @@ public final class ManagerClient implements AutoCloseable {
    * Removes a failed connection from the cache and shuts it down. Otherwise gRPC would reconnect
    * with a growing backoff, and would take long to notice a peer that has silently disappeared.
    */
+  @SuppressWarnings("ReferenceEquality")
   private synchronized void drop(Target target, ManagedChannel channel) {
     CachedChannel known = kept.get(target);
     if (known != null && known.channel == channel) {
@@ -265,7 +267,7 @@ public final class ManagerClient implements AutoCloseable {
             // There is nothing to do, because onNext has already delivered the only response.
           }
         });
-    var unused =
+    var _ =
         answer.whenComplete((value, failure) -> {
           // Cancels an abandoned call that is not connected yet, because gRPC would otherwise
           // still send the request once the connection is made.

@@ -206,7 +206,7 @@ public final class WorkerGroup {
       return;
     }
     for (HostPort other : known.besides(silent)) {
-      var unused = node.ask(other).thenAcceptAsync(answer -> answeredBy(other, answer), loop);
+      var _ = node.ask(other).thenAcceptAsync(answer -> answeredBy(other, answer), loop);
     }
   }
 
@@ -258,7 +258,7 @@ public final class WorkerGroup {
     Stream.concat(known.candidates().stream(), Stream.ofNullable(conflict).map(Conflict::manager))
         .distinct()
         .forEach(manager -> answers.put(manager, node.ask(manager).toCompletableFuture()));
-    var unused =
+    var _ =
         CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
             .whenComplete((all, failure) -> loop.execute(() -> decide(answers, began)));
   }

@@ -76,7 +76,7 @@ class LeaderCallsTest {
         ManagerClient real = new ManagerClient(() -> tls, connections, "x")) {
       KnownManagers known = new KnownManagers(List.of(address(silent)), news -> {});
       LeaderCalls moving = new LeaderCalls(real, known, loop, time.newChance());
-      var unused = moving.call(NodeProtocol.LEAVE, new LeaveRequest("test"), Duration.ofMinutes(1));
+      var _ = moving.call(NodeProtocol.LEAVE, new LeaveRequest("test"), Duration.ofMinutes(1));
       time.settle();
 
       moving.ledBy(address(successor));
