@@ -56,6 +56,11 @@ class LauncherSizingTest {
   }
 
   private String launch(String arguments, Map<String, String> variables) throws Exception {
+    return launch(arguments, variables, 0);
+  }
+
+  private String launch(String arguments, Map<String, String> variables, int status)
+      throws Exception {
     List<String> command = new ArrayList<>(List.of("sh", "bin/swarm4j"));
     command.addAll(List.of(arguments.split(" ")));
     ProcessBuilder builder =
@@ -65,7 +70,7 @@ class LauncherSizingTest {
     builder.environment().putAll(variables);
     Process process = builder.start();
     String said = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(said).isZero();
+    assertThat(process.waitFor()).as(said).isEqualTo(status);
     return said.strip();
   }
 
@@ -77,7 +82,7 @@ class LauncherSizingTest {
         """
         #!/bin/sh
         for flag; do
-          case $flag in *Output=*.new | *AtExit=*.new) echo junk > "${flag#*=}"; recorded=true;; esac
+          case $flag in *Output=*.new) echo junk > "${flag#*=}"; recorded=true;; esac
         done
         [ -n "$recorded" ] || exec %s "$@"
         """
@@ -86,9 +91,6 @@ class LauncherSizingTest {
 
   @ParameterizedTest
   @CsvSource({
-    "17, SWARM_JAVA_OPTS, -Xmx1g, -XX:SharedArchiveFile",
-    "24, SWARM_JAVA_OPTS, -Xshare:auto, -XX:SharedArchiveFile",
-    "24, JDK_JAVA_OPTIONS, @flags, -XX:SharedArchiveFile",
     "25, SWARM_JAVA_OPTS, -Xmx1g -XX:+UseZGC -Dmail=a@b, -XX:AOTCache",
     "25, SWARM_JAVA_OPTS, -XX:AOTMode=on, -XX:AOTCache",
     "25, SWARM_JAVA_OPTS, -Xshare:off, ''",
@@ -101,7 +103,7 @@ class LauncherSizingTest {
     "25, JDK_JAVA_OPTIONS, @flags, ''",
     "26, SWARM_JAVA_OPTS, -XX:VMOptionsFile=flags, ''"
   })
-  void theAotCacheIsUsedFromJava25UnlessTheOperatorsFlagsMayConflictWithIt(
+  void theAotCacheIsUsedUnlessTheOperatorsFlagsMayConflictWithIt(
       int version, String variable, String own, String expected) throws Exception {
     installJava(version, "echo");
     launch("prepare", Map.of());
@@ -124,16 +126,22 @@ class LauncherSizingTest {
     assertThat(home.resolve("lib").toFile().list()).containsExactly("swarm4j.jar");
   }
 
+  @Test
+  void nativeAccessIsAllowed() throws Exception {
+    installJava(25, "echo");
+
+    assertThat(flags("--data manager", Map.of()))
+        .contains("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+  }
+
   @ParameterizedTest
-  @CsvSource({"23, false", "24, true", "25, true"})
-  void nativeAccessIsAllowedWhereJavaWouldWarnAboutIt(int version, boolean allowed)
-      throws Exception {
+  @ValueSource(ints = {1, 17, 21, 24})
+  void anOlderJavaIsRefusedWithTheRemedy(int version) throws Exception {
     installJava(version, "echo");
 
-    List<String> flags = flags("--data manager", Map.of());
-
-    assertThat(flags.contains("--enable-native-access=ALL-UNNAMED")).isEqualTo(allowed);
-    assertThat(flags.contains("--sun-misc-unsafe-memory-access=allow")).isEqualTo(allowed);
+    assertThat(launch("restart", Map.of(), 1))
+        .endsWith(
+            "has the version " + version + ".0.1: install version 25 or later, or set JAVA_HOME");
   }
 
   @ParameterizedTest
