@@ -16,7 +16,7 @@
   <version>1</version>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <kafka.version>4.1.2</kafka.version>
     <testcontainers.version>2.0.5</testcontainers.version>
   </properties>

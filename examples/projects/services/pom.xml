@@ -26,7 +26,7 @@
   </modules>
 
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <grpc.version>1.85.1</grpc.version>
     <zookeeper.version>3.9.4</zookeeper.version>
   </properties>

@@ -10,7 +10,7 @@
   <packaging>war</packaging>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -34,7 +34,7 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <version>5.14.4</version>
+      <version>5.14.5</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -45,14 +45,9 @@
     <testSourceDirectory>test</testSourceDirectory>
     <plugins>
       <plugin>
-        <!-- The default version of Maven 3.8 ignores maven.compiler.release. -->
-        <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
-      </plugin>
-      <plugin>
         <!-- The test deploys the unpacked application in target/shop. -->
         <artifactId>maven-war-plugin</artifactId>
-        <version>3.4.0</version>
+        <version>3.5.1</version>
         <executions>
           <execution>
             <phase>process-test-classes</phase>
@@ -64,7 +59,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- Tomcat's start script opens the same packages, for its checks of leaks. -->
           <argLine>

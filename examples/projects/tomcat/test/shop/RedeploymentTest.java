@@ -42,9 +42,7 @@ class RedeploymentTest {
 
       await(() -> threadsBeyond(threadsOfTomcat).isEmpty(), () -> threadsBeyond(threadsOfTomcat));
       assertEquals(1 + REDEPLOYMENTS, loaders.size());
-      // Java 17 caches the method handles of the last record class that it has compared.
-      int cached = Runtime.version().feature() == 17 ? 1 : 0;
-      await(() -> loadersInMemory() <= cached, () -> loadersInMemory() + " loaders in memory");
+      await(() -> loadersInMemory() == 0, () -> loadersInMemory() + " loaders in memory");
     } finally {
       tomcat.getServer().stop();
       tomcat.getServer().destroy();
