@@ -53,6 +53,9 @@ public final class SwarmExtension
   private static final String PARALLEL = "junit.jupiter.execution.parallel.enabled";
   private static final Namespace NAMESPACE = Namespace.create(SwarmExtension.class);
 
+  /** Creates the extension. JUnit calls this constructor. */
+  public SwarmExtension() {}
+
   @Override
   public boolean supportsTestTemplate(ExtensionContext context) {
     return Contexts.annotation(context).isPresent() && !MethodRuns.hasOtherProvider(context);

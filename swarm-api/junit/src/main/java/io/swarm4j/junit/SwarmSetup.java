@@ -63,5 +63,8 @@ public interface SwarmSetup {
   }
 
   /** The default setup, which leaves the swarm unchanged. */
-  final class None implements SwarmSetup {}
+  final class None implements SwarmSetup {
+    /** Creates the default setup. */
+    public None() {}
+  }
 }
