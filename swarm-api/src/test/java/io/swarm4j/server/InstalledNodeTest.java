@@ -167,18 +167,18 @@ class InstalledNodeTest {
         java,
         """
         #!/bin/sh
-        for flag; do case $flag in -XX:ArchiveClassesAtExit=*) : > "${flag#*=}";; esac; done
+        for flag; do case $flag in -XX:AOTCacheOutput=*) : > "${flag#*=}";; esac; done
         echo "$@"
         """);
     assertThat(java.toFile().setExecutable(true)).isTrue();
     Path library = Files.writeString(home.resolve("lib/library.jar"), "old");
     FileTime packed = Files.getLastModifiedTime(library);
     withFakeJava("prepare");
-    assertThat(withFakeJava("node")).contains("-XX:SharedArchiveFile=");
+    assertThat(withFakeJava("node")).contains("-XX:AOTCache=");
 
     Files.setLastModifiedTime(Files.writeString(library, "new"), packed);
 
-    assertThat(withFakeJava("node")).doesNotContain("-XX:SharedArchiveFile=");
+    assertThat(withFakeJava("node")).doesNotContain("-XX:AOTCache=");
     withFakeJava("prepare");
     assertThat(home.resolve("lib").toFile().list((folder, name) -> name.startsWith("classes-")))
         .satisfiesExactlyInAnyOrder(
