@@ -929,6 +929,36 @@
 
   <profiles>
     <profile>
+      <!-- Moditect leaves a jar that only its owner can read. Maven keeps that mode when it installs the jar or copies it into a user's project. -->
+      <id>readable-jar</id>
+      <activation>
+        <file>
+          <exists>src/main/module/module-info.java</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>readable-jar</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <chmod file="${project.build.directory}/${project.build.finalName}.jar" perm="a+r"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- The default build, but in target/quick. The script examples/run uses it, so that it never disturbs another build. -->
       <id>quick</id>
       <properties>
