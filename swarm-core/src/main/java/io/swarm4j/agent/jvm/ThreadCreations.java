@@ -53,8 +53,8 @@ final class ThreadCreations {
   private final Creator otherThread = new Creator(false);
 
   /**
-   * The records by their negated id. A thread gets its id before its thread-local values, so each
-   * record precedes its thread in this order.
+   * Maps the negated id of each record to its purpose. A new thread gets its id before its record
+   * does, so negating the ids sorts each record just before its thread.
    */
   private final NavigableMap<Long, Purpose> records = new TreeMap<>();
 

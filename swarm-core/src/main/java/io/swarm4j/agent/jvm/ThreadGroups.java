@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lends thread groups to the tasks of one runtime. This class is thread-safe.
  *
- * <p>A library's thread factory can outlive the task that has created it, and still use its group.
- * A group is lent again once it is empty. It stays with its service, so that the threads of such a
- * factory never count for other code.
+ * <p>An empty group is lent again, but only to a task of the same service. A library's thread
+ * factory can outlive the task that has created it, and still use that task's group. The threads of
+ * such a factory must never count as threads of another service.
  */
 final class ThreadGroups {
   /** The number of recently used services whose groups are kept. */
