@@ -10,7 +10,7 @@ import java.net.InetSocketAddress;
  * @param service the name of the service
  * @param node the host name of the node that has the address, or an empty string if no node has it
  * @param address the address at which the port should be open
- * @param cause the error message of the operating system
+ * @param cause a message for people that says why the port is not open, and usually the remedy
  * @param scope the name of the service's scope, or an empty string for the default scope
  */
 public record PortProblem(
@@ -23,7 +23,7 @@ public record PortProblem(
    * @param node the host name of the node that has the address, or an empty string if no node has
    *     it
    * @param address the address at which the port should be open
-   * @param cause the error message of the operating system
+   * @param cause a message for people that says why the port is not open
    */
   public PortProblem(String service, String node, InetSocketAddress address, String cause) {
     this(service, node, address, cause, "");

@@ -82,7 +82,8 @@ class DoctorTest {
                   + node
                   + ":"
                   + PORT
-                  + " of node w1 does not answer: Address already in use");
+                  + " of node w1 does not answer: Address already in use;"
+                  + " stop the program that uses this port, or choose another port");
 
       assertThat(swarm.doctor().repair().get(0).differences())
           .as("what others hold cannot be repaired while they hold %s", foreign)

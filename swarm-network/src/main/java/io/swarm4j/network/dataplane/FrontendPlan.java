@@ -29,7 +29,6 @@ import io.swarm4j.network.lb.Serving;
 import io.swarm4j.store.View;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,7 +56,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FrontendPlan {
   private static final String LOCALHOST = "127.0.0.1";
-  private static final int FIRST_UNPRIVILEGED_PORT = 1024;
 
   private final View view;
   private final EndpointTable endpoints;
@@ -530,7 +528,7 @@ public final class FrontendPlan {
               services.get(placeOf(failure)),
               nodes.getOrDefault(host, ""),
               failure.address(),
-              causeOf(failure)));
+              BindErrors.explain(failure)));
     }
     for (ServiceFrontend place : unreachableUdpPorts) {
       problems.add(
@@ -556,21 +554,6 @@ public final class FrontendPlan {
       }
     }
     return problems;
-  }
-
-  /** Returns the error of the operating system, which Java reports only as a text, with advice. */
-  private static String causeOf(BindFailure failure) {
-    String error = String.valueOf(failure.cause().getMessage());
-    int port = failure.address().getPort();
-    return port >= FIRST_UNPRIVILEGED_PORT
-            || !(failure.cause() instanceof SocketException)
-            || error.contains("in use")
-            || error.contains("assign")
-        ? error
-        : error
-            + "; a port below 1024 needs a privilege, because this JVM opens it; publish a higher"
-            + " port, or on Linux run sudo sysctl net.ipv4.ip_unprivileged_port_start="
-            + port;
   }
 
   private static ClosedPort closed(

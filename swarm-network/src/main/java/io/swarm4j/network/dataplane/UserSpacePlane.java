@@ -9,6 +9,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.AddressTexts;
 import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.network.endpoint.EndpointTable;
 import io.swarm4j.network.internal.BackendRelays;
@@ -339,7 +340,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
           LOG.warn(
               "service {} is not reachable at {}: {}",
               closed.service(),
-              closed.address(),
+              AddressTexts.of(closed.address()),
               closed.cause()));
       problems = newProblems;
     }

@@ -460,7 +460,8 @@ public final class KernelPlaneSession {
                   service.name(),
                   hostname,
                   new InetSocketAddress(at.toInetAddress(), port.port()),
-                  "another program on the host is listening on this port",
+                  "another program on the host is listening on this port; stop that program, or"
+                      + " choose another port",
                   service.scope()));
         }
       }
