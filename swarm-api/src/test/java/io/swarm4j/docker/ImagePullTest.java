@@ -387,10 +387,13 @@ class ImagePullTest {
                 .credentials(image -> Optional.of(new RegistryCredentials.Login("me", "right")))
                 .build()) {
       assertThat(refused(create(wrong, tag)).toString())
-          .containsPattern("(?i)unauthorized|basic auth");
-      assertThat(refused(create(right, registry + "/team/app:9")).toString()).contains("not found");
+          .containsPattern("(?i)unauthorized|basic auth")
+          .contains("the login for its registry");
+      assertThat(refused(create(right, registry + "/team/app:9")).toString())
+          .contains("not found", "check the image's name and tag");
       stopRegistry();
-      assertThat(refused(create(right, tag)).toString()).contains("refused");
+      assertThat(refused(create(right, tag)).toString())
+          .contains("refused", "check that the registry is running");
     }
   }
 }

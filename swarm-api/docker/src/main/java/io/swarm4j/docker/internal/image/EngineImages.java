@@ -518,13 +518,13 @@ public final class EngineImages {
           String text = EngineFailures.text(failure);
           throw TIMED_OUT.matcher(text).find()
               ? silent(image, text)
-              : failure(image, text, failure);
+              : failure(image, PullErrors.explain(text), failure);
         }
         refused = pull.failure().isPresent();
         if (exceeded.isPresent()) {
           throw silent(image, "no progress for " + exceeded.get().toSeconds() + " s");
         } else if (refused) {
-          throw failure(image, pull.failure().orElseThrow(), null);
+          throw failure(image, PullErrors.explain(pull.failure().orElseThrow()), null);
         } else if (engine.isPodman() ? cancelled : !pull.hasSucceeded()) {
           throw failure(image, "the pull ended before the engine had confirmed it", null);
         }
