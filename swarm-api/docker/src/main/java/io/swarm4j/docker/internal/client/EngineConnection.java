@@ -25,6 +25,7 @@ import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
+import io.swarm4j.agent.internal.OperatingSystems;
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.model.UnavailableException;
 import java.io.EOFException;
@@ -128,11 +129,26 @@ public final class EngineConnection implements AutoCloseable {
 
   private static void requireAnswer(VersionNegotiation versions, EngineAddress address) {
     try {
+      requireSocket(address);
       versions.ping();
     } catch (UnavailableException tooOld) {
       throw tooOld;
     } catch (RuntimeException failure) {
       throw new UnavailableException(ConnectErrors.explain(address, failure), failure);
+    }
+  }
+
+  /**
+   * Checks that a Unix socket accepts a connection. The HTTP client would otherwise log a retry for
+   * its placeholder {@code unix://localhost:2375}, which users take for the engine's address.
+   */
+  private static void requireSocket(EngineAddress address) {
+    if (Transports.isLocal(address) && !OperatingSystems.isWindows()) {
+      try {
+        RawConnection.open(address).close();
+      } catch (IOException refused) {
+        throw new UncheckedIOException(refused);
+      }
     }
   }
 
