@@ -11,9 +11,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what the README's commands say on a machine without a suitable JDK. */
@@ -83,6 +85,26 @@ class RequiredJdkTest {
     installLauncher("echo java.base@25.0.1; echo jdk.compiler@25.0.1");
 
     assertThat(output(script(CHECK, "--compiler"), 0)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnabledOnOs(OS.LINUX)
+  @CsvSource({"B\\303\\274cher, C, 1", "B\\303\\274cher, C.UTF-8, 0", "my books, C, 0"})
+  void aCheckoutIsRefusedOnlyIfTheLocaleCannotEncodeItsPath(
+      String escapedFolder, String locale, int status) throws Exception {
+    installJava("25+36");
+    // The shell creates and removes the folder, so that the test does not depend on its own locale.
+    String commands =
+        """
+        checkout=$JAVA_HOME/$(printf "$1")
+        trap 'rm -r "$checkout"' EXIT
+        mkdir -p "$checkout/.mvn" && cp "$0" "$checkout/.mvn" && cd "$checkout" && sh ./.mvn/require-jdk
+        """;
+    ProcessBuilder check = script(CHECK, escapedFolder);
+    check.command().addAll(0, List.of("sh", "-c", commands));
+    check.environment().put("LC_ALL", locale);
+
+    assertThat(output(check, status).contains("Set LC_ALL=C.UTF-8")).isEqualTo(status != 0);
   }
 
   private void installJava(String version) throws IOException {
