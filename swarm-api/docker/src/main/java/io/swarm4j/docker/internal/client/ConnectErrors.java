@@ -22,7 +22,7 @@ final class ConnectErrors {
   /** Returns the message for the failure of the first request. */
   static String explain(EngineAddress address, RuntimeException failure) {
     String cause = EngineFailures.text(failure);
-    String remedy = "start the engine, or correct its address";
+    String remedy = "start the engine, or correct its address, for example in DOCKER_HOST";
     if (Transports.isLocal(address) && OperatingSystems.isWindows()) {
       remedy =
           "an engine has a Unix socket only on Linux and macOS, so use its tcp:// address on Windows";

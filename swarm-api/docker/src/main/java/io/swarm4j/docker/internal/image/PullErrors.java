@@ -22,10 +22,15 @@ final class PullErrors {
       List.of(
           new Remedy("no space left", "free some space on the engine's disk"),
           new Remedy(
-              "dial (tcp|udp)|no such host|connection (refused|reset)",
+              "no such host|: lookup ",
+              "check the registry's name, and that the engine's name server can resolve it"),
+          new Remedy(
+              "dial tcp|connection (refused|reset)",
               "check that the registry is running, and that the engine's network and proxy settings"
                   + " let it reach the registry"),
-          new Remedy("x509: ", "give the registry a certificate that the engine trusts"),
+          new Remedy(
+              "x509: ",
+              "check the registry's certificate, and add its certificate authority to the engine's folder certs.d"),
           new Remedy(
               "HTTP response to HTTPS",
               "enable TLS on the registry, or list it as insecure in the engine's configuration"),

@@ -13,9 +13,9 @@ class PullErrorsTest {
       textBlock =
           """
           Get "http://localhost:5000/v2/": dial tcp 127.0.0.1:5000: connect: connection refused | proxy settings
-          dial tcp: lookup registry.test on 127.0.0.53:53: no such host                         | proxy settings
+          dial tcp: lookup registry.test on 127.0.0.53:53: no such host                         | name server
           proxyconnect tcp: dial tcp 192.0.2.1:3128: connect: network is unreachable            | proxy settings
-          tls: failed to verify certificate: x509: certificate signed by unknown authority      | a certificate
+          tls: failed to verify certificate: x509: certificate signed by unknown authority      | certs.d
           http: server gave HTTP response to HTTPS client                                       | as insecure
           toomanyrequests: You have reached your pull rate limit                                | rate limit
           unexpected status from HEAD request: 429 Too Many Requests                            | rate limit
