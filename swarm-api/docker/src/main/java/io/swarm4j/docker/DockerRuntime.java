@@ -711,6 +711,10 @@ public final class DockerRuntime implements Runtime {
     /**
      * Sets the timeout for a response from the engine. The default is 60 seconds.
      *
+     * <p>On a Unix socket, the first request has this timeout, but most later requests wait for as
+     * long as the engine takes. The {@linkplain #signsOfLife pings} then detect an engine that
+     * hangs.
+     *
      * <p>The timeouts for image pulls are derived from this value. A pull fails if the registry is
      * silent for half of this time before it lists the image's layers, or for twice this time
      * afterwards.

@@ -119,7 +119,7 @@ public final class EngineConnection implements AutoCloseable {
     DockerHttpClient http = http(config, limit);
     try {
       VersionNegotiation versions = new VersionNegotiation(address, http);
-      requireAnswer(versions, address);
+      requireAnswer(versions, address, limit);
       return new EngineConnection(address, config, versions, http, limit);
     } catch (RuntimeException failure) {
       closeQuietly(http);
@@ -127,28 +127,17 @@ public final class EngineConnection implements AutoCloseable {
     }
   }
 
-  private static void requireAnswer(VersionNegotiation versions, EngineAddress address) {
+  private static void requireAnswer(
+      VersionNegotiation versions, EngineAddress address, Duration limit) {
     try {
-      requireSocket(address);
+      if (Transports.isLocal(address) && !OperatingSystems.isWindows()) {
+        SocketProbe.awaitAnswer(address, limit);
+      }
       versions.ping();
-    } catch (UnavailableException tooOld) {
-      throw tooOld;
+    } catch (UnavailableException explained) {
+      throw explained;
     } catch (RuntimeException failure) {
       throw new UnavailableException(ConnectErrors.explain(address, failure), failure);
-    }
-  }
-
-  /**
-   * Checks that a Unix socket accepts a connection. The HTTP client would otherwise log a retry for
-   * its placeholder {@code unix://localhost:2375}, which users take for the engine's address.
-   */
-  private static void requireSocket(EngineAddress address) {
-    if (Transports.isLocal(address) && !OperatingSystems.isWindows()) {
-      try {
-        RawConnection.open(address).close();
-      } catch (IOException refused) {
-        throw new UncheckedIOException(refused);
-      }
     }
   }
 
