@@ -64,7 +64,7 @@ final class ConnectErrors {
         ? !(failure instanceof ConnectException || failure instanceof NoRouteToHostException)
         : failure instanceof SSLException
             && (failure.getCause() instanceof SocketException
-                || EngineFailures.text(failure).startsWith("Received fatal alert"));
+                || EngineFailures.text(failure).contains("Received fatal alert"));
   }
 
   /**

@@ -16,6 +16,8 @@ import io.swarm4j.time.VirtualTime;
 import io.swarm4j.time.internal.ForwardingLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -24,6 +26,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -98,6 +102,36 @@ class EngineTlsTest {
     assertThatThrownBy(() -> call(address)).hasMessageContaining("a certificate for this host");
     assertThatThrownBy(() -> attach(address)).isInstanceOf(SSLException.class);
     assertThat(requests).hasValue(0);
+  }
+
+  @Test
+  @Timeout(60)
+  void anAlertAfterTheClientsCertificateIsReportedAsItsRejection(@TempDir Path ofClient)
+      throws Exception {
+    SSLSocketFactory ofEngine = serve("127.0.0.1").tls().getSocketFactory();
+    TlsEngine.issue(ofClient, "127.0.0.1");
+    Files.write(ofClient.resolve("ca.pem"), Files.readAllBytes(folder.resolve("ca.pem")));
+    try (ServerSocket engine = new ServerSocket(0, 0, server.getAddress().getAddress())) {
+      Thread.ofPlatform().daemon().start(() -> rejectClients(engine, ofEngine));
+      URI uri = URI.create("tcp://127.0.0.1:" + engine.getLocalPort());
+
+      assertThatThrownBy(() -> call(new EngineAddress(uri, ofClient)))
+          .hasMessageContaining("has rejected the client certificate in " + ofClient);
+    }
+  }
+
+  /** Keeps each connection open after its handshake, so that the client always reads the alert. */
+  private static void rejectClients(ServerSocket engine, SSLSocketFactory tls) {
+    while (!engine.isClosed()) {
+      try (Socket plain = engine.accept()) {
+        SSLSocket secure = (SSLSocket) tls.createSocket(plain, null, false);
+        secure.setNeedClientAuth(true);
+        assertThatThrownBy(secure::startHandshake).isInstanceOf(SSLException.class);
+        plain.getInputStream().readAllBytes();
+      } catch (IOException closed) {
+        // The client has reset the connection, or the test has ended.
+      }
+    }
   }
 
   @ParameterizedTest
