@@ -17,7 +17,7 @@
 
   <properties>
     <java.version>25</java.version>
-    <kafka.version>4.1.2</kafka.version>
+    <kafka.version>4.4.0</kafka.version>
     <testcontainers.version>2.0.5</testcontainers.version>
   </properties>
 

@@ -1,5 +1,5 @@
 x-broker: &broker
-  image: apache/kafka:4.1.2
+  image: apache/kafka:4.4.0
   restart: unless-stopped
 x-broker-environment: &broker-environment
   KAFKA_PROCESS_ROLES: broker,controller

@@ -28,7 +28,7 @@
   <properties>
     <java.version>25</java.version>
     <grpc.version>1.85.1</grpc.version>
-    <zookeeper.version>3.9.4</zookeeper.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
   </properties>
 
   <build>

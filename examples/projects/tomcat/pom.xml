@@ -28,7 +28,7 @@
     <dependency>
       <groupId>org.apache.tomcat.embed</groupId>
       <artifactId>tomcat-embed-core</artifactId>
-      <version>10.1.48</version>
+      <version>11.0.29</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

@@ -1,7 +1,7 @@
 name: single
 services:
   kafka:
-    image: apache/kafka:4.1.2
+    image: apache/kafka:4.4.0
     ports: ["${KAFKA_PORT}:9094"]
     environment:
       KAFKA_NODE_ID: 1
@@ -17,7 +17,7 @@ services:
       timeout: 2m
       start_period: 5m
   topics:
-    image: apache/kafka:4.1.2
+    image: apache/kafka:4.4.0
     command: /opt/kafka/bin/kafka-topics.sh --bootstrap-server kafka:9092 --create --topic refunds
     depends_on:
       kafka: {condition: service_healthy}
