@@ -62,6 +62,7 @@
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <byte-buddy.version>1.18.18</byte-buddy.version>
+    <!-- TlsProviderTest uses Conscrypt 2.5 on purpose, because the JDK's TLS may not load beside that version. -->
     <conscrypt.version>2.5.2</conscrypt.version>
     <db-scheduler.version>16.12.0</db-scheduler.version>
     <docker-java.version>3.7.1</docker-java.version>
