@@ -257,7 +257,8 @@ class KernelPortsTest extends OnKernelPlane {
       assertThat(swarm.services().health("contested").ports())
           .singleElement()
           .asString()
-          .contains("service contested is not reachable at " + host.address() + ":5005 of node w1");
+          .contains("service contested is not reachable at " + host.address() + ":5005 of node w1")
+          .contains("stop that program, or choose another port");
       isNotReached("contested");
       assertThat(swarm.doctor().check().get(1).differences())
           .extracting(Difference::place)
