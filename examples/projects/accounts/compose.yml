@@ -5,7 +5,7 @@ services:
     ports: ["5432:5432"]
     volumes: [./schema.sql:/docker-entrypoint-initdb.d/schema.sql]
   kafka:
-    image: apache/kafka:4.4.0
+    image: apache/kafka:4.2.2
     ports: ["9092:9092"]
   statements:
     build: .
