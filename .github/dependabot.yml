@@ -18,7 +18,7 @@ updates:
       # Later lines do not accept the annotations that Testcontainers brings.
       - dependency-name: com.fasterxml.jackson:jackson-bom
         update-types: [version-update:semver-major, version-update:semver-minor]
-      # A test needs the behaviour of this line, as pom.xml explains.
+      # TlsProviderTest needs Conscrypt 2.5, as pom.xml explains.
       - dependency-name: org.conscrypt:*
         update-types: [version-update:semver-major, version-update:semver-minor]
 

@@ -17,7 +17,8 @@
 
   <properties>
     <java.version>25</java.version>
-    <!-- CrashTest needs Kafka 4.2. After a crash, Kafka 4.4.0 can drop the marker of a committed transaction, and 4.3 has the same code. -->
+    <!-- CrashTest needs Kafka 4.2. After a crash, Kafka 4.4.0 can skip the commit marker of a transaction, so that consumers
+         never get its events. Kafka 4.3.2 contains the same faulty code. -->
     <kafka.version>4.2.2</kafka.version>
     <testcontainers.version>2.0.5</testcontainers.version>
   </properties>
