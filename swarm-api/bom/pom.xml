@@ -11,7 +11,7 @@
 
   <groupId>io.swarm4j</groupId>
   <artifactId>swarm4j-bom</artifactId>
-  <version>0.12.0-SNAPSHOT</version>
+  <version>0.13.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Swarm4J BOM</name>

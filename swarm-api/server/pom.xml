@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.swarm4j</groupId>
     <artifactId>swarm4j-parent</artifactId>
-    <version>0.12.0-SNAPSHOT</version>
+    <version>0.13.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 

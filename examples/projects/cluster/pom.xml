@@ -23,12 +23,12 @@
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm4j-spring-boot-starter</artifactId>
-      <version>0.12.0-SNAPSHOT</version>
+      <version>0.13.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-node</artifactId>
-      <version>0.12.0-SNAPSHOT</version>
+      <version>0.13.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -17,12 +17,12 @@
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-embedded</artifactId>
-      <version>0.12.0-SNAPSHOT</version>
+      <version>0.13.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-docker</artifactId>
-      <version>0.12.0-SNAPSHOT</version>
+      <version>0.13.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

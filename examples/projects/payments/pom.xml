@@ -40,13 +40,13 @@
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-junit</artifactId>
-      <version>0.12.0-SNAPSHOT</version>
+      <version>0.13.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-images</artifactId>
-      <version>0.12.0-SNAPSHOT</version>
+      <version>0.13.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <!-- The Kafka broker and its command-line tools, which the tests run in place of the Kafka image. -->

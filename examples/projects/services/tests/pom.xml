@@ -16,13 +16,13 @@
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-junit</artifactId>
-      <version>0.12.0-SNAPSHOT</version>
+      <version>0.13.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-programs</artifactId>
-      <version>0.12.0-SNAPSHOT</version>
+      <version>0.13.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <dependency>

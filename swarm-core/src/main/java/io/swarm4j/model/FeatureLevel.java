@@ -22,7 +22,7 @@ public final class FeatureLevel {
   public static final int FIRST = 1;
 
   /** The highest feature level that this version supports. */
-  public static final int LATEST = 12;
+  public static final int LATEST = 13;
 
   private FeatureLevel() {}
 

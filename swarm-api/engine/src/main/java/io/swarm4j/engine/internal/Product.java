@@ -11,7 +11,7 @@ public final class Product {
    * fixed fallback is used when the classes are loaded from a directory rather than a JAR.
    */
   public static final String VERSION =
-      ArtifactVersions.find("swarm-engine").map(full -> full.split("-", 2)[0]).orElse("0.12.0");
+      ArtifactVersions.find("swarm-engine").map(full -> full.split("-", 2)[0]).orElse("0.13.0");
 
   private Product() {}
 }
