@@ -17,23 +17,6 @@
 
   <properties>
     <module.name>io.swarm4j.core</module.name>
-    <!--
-      Lists the records that have gained components since a release, each with the number of components that it had
-      then. The build step FormerFactories restores the builder factory methods with those signatures.
-    -->
-    <former.factories>
-      io.swarm4j.model.ClusterSpec:18
-      io.swarm4j.model.ContainerSpec:31
-      io.swarm4j.model.JobPolicy:6
-      io.swarm4j.model.ClusterSpec:19
-      io.swarm4j.model.NodeDescription:11
-      io.swarm4j.model.NodeDescription:16
-      io.swarm4j.model.Service:13
-      io.swarm4j.model.Service:15
-      io.swarm4j.model.TaskStatus:7
-      io.swarm4j.model.TaskStatus:8
-      io.swarm4j.model.UpdatePolicy:8
-    </former.factories>
   </properties>
 
   <dependencies>
@@ -45,31 +28,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>former-factories</id>
-            <phase>compile</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${java.home}/bin/java</executable>
-              <classpathScope>compile</classpathScope>
-              <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>${project.basedir}/src/build/java/FormerFactories.java</argument>
-                <argument>${project.build.directory}/generated-sources/annotations</argument>
-                <argument>${project.build.outputDirectory}</argument>
-                <classpath/>
-                <argument>${former.factories}</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

@@ -76,7 +76,7 @@ public final class Limits {
     Container process =
         runtime.create(
             new TaskContext(
-                task, service, "test", Map.of(), "test", List.of(), NameResolver.NONE, "127.0.0.1"));
+                task, service, "test", Map.of(), "test", List.of(), NameResolver.NONE, "127.0.0.1", null, false, List.of()));
     await(process.prepare());
     await(process.start());
     Container.Exit exit = await(process.exit());

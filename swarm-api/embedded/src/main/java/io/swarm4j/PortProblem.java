@@ -16,19 +16,6 @@ import java.net.InetSocketAddress;
 public record PortProblem(
     String service, String node, InetSocketAddress address, String cause, String scope) {
 
-  /**
-   * Creates a port problem for a service in the default scope.
-   *
-   * @param service the name of the service
-   * @param node the host name of the node that has the address, or an empty string if no node has
-   *     it
-   * @param address the address at which the port should be open
-   * @param cause a message for people that says why the port is not open
-   */
-  public PortProblem(String service, String node, InetSocketAddress address, String cause) {
-    this(service, node, address, cause, "");
-  }
-
   /** Returns a one-line description for users that names the service, the address and the cause. */
   @Override
   public String toString() {

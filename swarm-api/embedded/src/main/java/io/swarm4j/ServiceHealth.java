@@ -53,60 +53,6 @@ public record ServiceHealth(
   }
 
   /**
-   * Creates a health summary without problems of a schedule or of runs.
-   *
-   * @param wanted the number of tasks that the spec currently requires
-   * @param running the number of running tasks, including tasks that are not ready and tasks on
-   *     unreachable nodes
-   * @param ready the number of tasks on connected nodes that are ready and listen on their declared
-   *     ports; a task in a crash loop counts only after it has kept running for a while
-   * @param starting the number of tasks that are starting
-   * @param unhealthy the number of tasks that have failed too many consecutive health checks
-   * @param ports the published ports, and the ports of the service's virtual addresses, that are
-   *     not open
-   * @param outdated the number of ready tasks that run an earlier spec
-   * @since 0.3.0
-   */
-  public ServiceHealth(
-      int wanted,
-      int running,
-      int ready,
-      int starting,
-      int unhealthy,
-      List<PortProblem> ports,
-      int outdated) {
-    this(wanted, running, ready, starting, unhealthy, ports, outdated, Duration.ZERO, List.of());
-  }
-
-  /**
-   * Creates a health summary in which no task runs an earlier spec.
-   *
-   * @param wanted the number of tasks that the spec currently requires
-   * @param running the number of running tasks
-   * @param ready the number of ready tasks
-   * @param starting the number of tasks that are starting
-   * @param unhealthy the number of unhealthy tasks
-   * @param ports the ports that are not open
-   */
-  public ServiceHealth(
-      int wanted, int running, int ready, int starting, int unhealthy, List<PortProblem> ports) {
-    this(wanted, running, ready, starting, unhealthy, ports, 0);
-  }
-
-  /**
-   * Creates a health summary in which all ports are open and no task runs an earlier spec.
-   *
-   * @param wanted the number of tasks that the spec currently requires
-   * @param running the number of running tasks
-   * @param ready the number of ready tasks
-   * @param starting the number of tasks that are starting
-   * @param unhealthy the number of unhealthy tasks
-   */
-  public ServiceHealth(int wanted, int running, int ready, int starting, int unhealthy) {
-    this(wanted, running, ready, starting, unhealthy, List.of());
-  }
-
-  /**
    * {@return whether the required number of tasks are ready and run the current spec, and all ports
    * are open}
    */

@@ -317,19 +317,5 @@ public interface Stacks {
       List<String> updated,
       List<String> unchanged,
       List<String> removed,
-      List<String> warnings) {
-
-    /**
-     * Creates a summary without warnings.
-     *
-     * @param created the names of the objects that were created
-     * @param updated the names of the objects that were updated
-     * @param unchanged the names of the objects that already matched the file
-     * @param removed the names of the services that were removed
-     */
-    public Deployment(
-        List<String> created, List<String> updated, List<String> unchanged, List<String> removed) {
-      this(created, updated, unchanged, removed, List.of());
-    }
-  }
+      List<String> warnings) {}
 }

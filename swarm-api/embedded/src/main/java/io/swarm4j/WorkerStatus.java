@@ -51,30 +51,6 @@ public record WorkerStatus(
   }
 
   /**
-   * Creates the status of a worker that has no waiting calls.
-   *
-   * @param name the name of the worker
-   * @param kind {@code singleton}, {@code sharded}, {@code scheduled} or {@code job}
-   * @param pausedSince when the worker was paused, or null if it is not paused
-   * @param members the names of the members that currently have a task of the worker, sorted
-   * @param schedule the schedule, or null if the worker has none
-   * @param nextDue the next due time, or null if none is known or the worker is paused
-   * @param runs the runs that the swarm keeps, newest first. Singletons and shards have none
-   * @param lastError the exception of the latest failure that the swarm keeps, or an empty string
-   */
-  public WorkerStatus(
-      String name,
-      String kind,
-      @Nullable Instant pausedSince,
-      List<String> members,
-      @Nullable JobSchedule schedule,
-      @Nullable Instant nextDue,
-      List<Run> runs,
-      String lastError) {
-    this(name, kind, pausedSince, members, schedule, nextDue, runs, lastError, 0);
-  }
-
-  /**
    * A run of a worker, with the outcome of its latest attempt.
    *
    * @param run the number, state, times and arguments of the run
@@ -86,19 +62,5 @@ public record WorkerStatus(
    *     learned that its lease had ended. This can be true for a run that was cancelled or has
    *     timed out. A completed run cannot be retried
    */
-  public record Run(JobRun run, String member, String error, String result, boolean completed) {
-
-    /**
-     * Creates a run that counts as completed if its state is {@code COMPLETED}.
-     *
-     * @param run the number, state, times and arguments of the run
-     * @param member the name of the member that has received the attempt, or an empty string
-     * @param error the exception or other reason of a failed run, the exception of the last failed
-     *     attempt of an active run, or an empty string
-     * @param result the result of a run whose code has completed, or an empty string
-     */
-    public Run(JobRun run, String member, String error, String result) {
-      this(run, member, error, result, run.state() == JobRun.State.COMPLETED);
-    }
-  }
+  public record Run(JobRun run, String member, String error, String result, boolean completed) {}
 }

@@ -18,6 +18,7 @@ import io.swarm4j.model.UpdateStatus.State;
 import io.swarm4j.sim.SimulatedImage;
 import io.swarm4j.testing.Feature;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -134,9 +135,11 @@ class HealthOfServicesTest {
     for (int round = 0; round < 2; round++) {
       services.scale("calc", 6);
       sim.pass(Duration.ofSeconds(4));
-      assertThat(services.health("calc")).isEqualTo(new ServiceHealth(6, 4, 4, 2, 0));
+      assertThat(services.health("calc"))
+          .isEqualTo(new ServiceHealth(6, 4, 4, 2, 0, List.of(), 0, Duration.ZERO, List.of()));
       sim.pass(Duration.ofSeconds(1));
-      assertThat(services.health("calc")).isEqualTo(new ServiceHealth(6, 6, 6, 0, 0));
+      assertThat(services.health("calc"))
+          .isEqualTo(new ServiceHealth(6, 6, 6, 0, 0, List.of(), 0, Duration.ZERO, List.of()));
       services.scale("calc", 4);
       sim.pass(Duration.ofSeconds(1));
       assertThat(services.health("calc").isComplete()).isTrue();
@@ -168,7 +171,8 @@ class HealthOfServicesTest {
     corrupt(task);
 
     sim.pass(Duration.ofMinutes(5));
-    assertThat(services.health("calc")).isEqualTo(new ServiceHealth(2, 2, 1, 0, 1));
+    assertThat(services.health("calc"))
+        .isEqualTo(new ServiceHealth(2, 2, 1, 0, 1, List.of(), 0, Duration.ZERO, List.of()));
     Convergence waiting = services.await("calc", Duration.ofSeconds(1));
     assertThat(waiting).isInstanceOf(Convergence.TimedOut.class);
     sim.runtimes.get(sim.host(task)).setHealthy(task.id(), true);

@@ -339,7 +339,8 @@ class LaggingFollowerTest {
                       "data",
                       home.id(),
                       "w1",
-                      List.of())));
+                      List.of(),
+                      false)));
         };
     row("SwarmVolumes.delete", volume, s -> s.volumes().delete("data"), volume);
     row("SwarmVolumes.release", volume, s -> s.volumes().release("data"), volume);

@@ -10,6 +10,7 @@ import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.MovePolicy.Allowance;
+import io.swarm4j.model.MovePolicy.LocalData;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Rebalancing;
 import io.swarm4j.model.ServiceSpec;
@@ -244,7 +245,8 @@ class RebalanceTest {
             Allowance.tasks(0),
             0,
             MovePolicy.OnDrain.GRADUAL,
-            MovePolicy.OnPlacementChange.GRADUAL);
+            MovePolicy.OnPlacementChange.GRADUAL,
+            LocalData.PREFERS);
     run(ServiceSpec.of("web", "web").withReplicas(6).withLabels(none.addedTo(Map.of())));
     sim.nodes().availability("w3", Availability.ACTIVE);
 

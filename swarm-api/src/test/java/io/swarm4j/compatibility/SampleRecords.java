@@ -193,7 +193,7 @@ final class SampleRecords {
 
   private Task task(Service service, int slot) {
     TaskStatus.ContainerStatus container =
-        new TaskStatus.ContainerStatus("c", 1, null, List.of()).withLocalVolumes(List.of());
+        new TaskStatus.ContainerStatus("c", 1, null, List.of(), null).withLocalVolumes(List.of());
     return tx.put(
         new Task(
             new TaskId(0, ++lastId),
@@ -209,7 +209,8 @@ final class SampleRecords {
                 .toList(),
             List.of(),
             0,
-            1));
+            1,
+            null));
   }
 
   private Volume volume(String name, NodeId home, Volume.Claim... claims) {

@@ -46,7 +46,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class NewerEnginesTest {
   private static final Overlay OVERLAY =
-      new Overlay(4097, Subnet.parse("10.7.0.0/24"), Ip.parse("10.7.0.254"), List.of());
+      new Overlay(
+          4097, Subnet.parse("10.7.0.0/24"), Ip.parse("10.7.0.254"), null, List.of(), false);
   private static final ContainerNetworking BRIDGE = task -> Attachments.on("bridge");
 
   @TempDir Path dir;

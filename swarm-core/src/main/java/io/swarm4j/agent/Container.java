@@ -300,16 +300,11 @@ public interface Container {
   record Exit(
       int code, boolean outOfMemory, String message, Reason reason, @Nullable Payload result) {
 
-    /** Creates an exit without a result. */
-    public Exit(int code, boolean outOfMemory, String message, Reason reason) {
-      this(code, outOfMemory, message, reason, null);
-    }
-
     /**
      * Creates an exit without a result, whose reason is {@link Reason.Exited} with the given code.
      */
     public Exit(int code, boolean outOfMemory, String message) {
-      this(code, outOfMemory, message, new Reason.Exited(code));
+      this(code, outOfMemory, message, new Reason.Exited(code), null);
     }
   }
 

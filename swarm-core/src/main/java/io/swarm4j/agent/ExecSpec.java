@@ -44,22 +44,6 @@ public record ExecSpec(
     boolean processes)
     implements ExecSpecBuilder.With {
 
-  /**
-   * Creates a spec for running a command in a task. This constructor sets {@code processes} to
-   * false, so the spec is not a request to list the task's processes.
-   */
-  public ExecSpec(
-      List<String> command,
-      Map<String, String> env,
-      @Nullable String workingDir,
-      @Nullable String user,
-      boolean stdin,
-      boolean tty,
-      @Nullable TerminalSize size,
-      String actor) {
-    this(command, env, workingDir, user, stdin, tty, size, actor, false);
-  }
-
   public ExecSpec {
     command = command == null ? List.of() : List.copyOf(command);
     env = env == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(env));

@@ -172,6 +172,7 @@ final class FinalStatus {
       String message,
       String err,
       @Nullable Reason reason) {
-    return new TaskStatus(state, now, message, err, reason, last.container(), last.health());
+    return new TaskStatus(
+        state, now, message, err, reason, last.container(), last.health(), Set.of(), null);
   }
 }

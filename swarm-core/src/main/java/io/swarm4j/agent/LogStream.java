@@ -21,7 +21,9 @@ final class LogStream implements TaskStreams.OpenStream, LogSink {
   private AutoCloseable reading = () -> {};
 
   LogStream(Loop loop, long credit, Consumer<FromTask> out, LogOptions options) {
-    this.outlet = new OutputSender<>(loop, credit, FromTask::cost, FromTask.Lines::new, out);
+    this.outlet =
+        new OutputSender<>(
+            loop, credit, FromTask::cost, lines -> new FromTask.Lines(lines, false), out);
     this.options = options;
   }
 

@@ -191,7 +191,7 @@ final class ManagerConnection {
     try {
       ToManager first =
           outage.isPresent()
-              ? new ToManager.Unfit(node, outage.get(), listener.fencedTasks())
+              ? new ToManager.Unfit(node, outage.get(), listener.fencedTasks(), List.of(), false)
               : register();
       Managers.Link fresh =
           managers.connect(

@@ -8,6 +8,7 @@ import io.swarm4j.model.internal.FormerTexts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Describes why the agent stops a task, and which final status the task gets. The components {@code
@@ -81,6 +82,7 @@ record StopCause(
    * {@code last}.
    */
   TaskStatus end(TaskStatus last, Instant now) {
-    return new TaskStatus(state, now, message, err, reason, last.container(), last.health());
+    return new TaskStatus(
+        state, now, message, err, reason, last.container(), last.health(), Set.of(), null);
   }
 }

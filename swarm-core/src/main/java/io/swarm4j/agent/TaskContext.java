@@ -46,67 +46,6 @@ public record TaskContext(
     List<Network> networks) {
 
   /**
-   * Creates the context of a task without the descriptions of its networks.
-   *
-   * @since 0.5.0
-   */
-  public TaskContext(
-      Task task,
-      ServiceSpec service,
-      String name,
-      Map<String, String> env,
-      String hostname,
-      List<TaskFile> files,
-      NameResolver names,
-      String nodeAddress,
-      @Nullable ScopeId scope,
-      boolean checksImage) {
-    this(
-        task,
-        service,
-        name,
-        env,
-        hostname,
-        files,
-        names,
-        nodeAddress,
-        scope,
-        checksImage,
-        List.of());
-  }
-
-  /**
-   * Creates the context of a task that may run any image that its node has.
-   *
-   * @since 0.3.0
-   */
-  public TaskContext(
-      Task task,
-      ServiceSpec service,
-      String name,
-      Map<String, String> env,
-      String hostname,
-      List<TaskFile> files,
-      NameResolver names,
-      String nodeAddress,
-      @Nullable ScopeId scope) {
-    this(task, service, name, env, hostname, files, names, nodeAddress, scope, false);
-  }
-
-  /** Creates the context of a task in the default scope. */
-  public TaskContext(
-      Task task,
-      ServiceSpec service,
-      String name,
-      Map<String, String> env,
-      String hostname,
-      List<TaskFile> files,
-      NameResolver names,
-      String nodeAddress) {
-    this(task, service, name, env, hostname, files, names, nodeAddress, null);
-  }
-
-  /**
    * A secret or config that a task reads as a file.
    *
    * @param templated whether the content is a template that has not been expanded yet

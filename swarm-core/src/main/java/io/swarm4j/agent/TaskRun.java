@@ -25,6 +25,7 @@ import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -650,7 +651,15 @@ final class TaskRun {
   void become(TaskState state, String message, String err, @Nullable Reason reason) {
     become(
         new TaskStatus(
-            state, loop.now(), message, err, reason, status.container(), status.health()));
+            state,
+            loop.now(),
+            message,
+            err,
+            reason,
+            status.container(),
+            status.health(),
+            Set.of(),
+            null));
   }
 
   private void become(TaskStatus next) {

@@ -49,18 +49,6 @@ public record Constraint(String key, Operator operator, String value, String wri
   }
 
   /**
-   * Creates a constraint that is displayed without spaces around its operator.
-   *
-   * @param key the name of a {@link NodeAttribute}, such as {@code node.labels.zone}
-   * @param operator the comparison operator
-   * @param value the value that the attribute is compared with
-   * @throws InvalidSpecException if the key or the value is malformed
-   */
-  public Constraint(String key, Operator operator, String value) {
-    this(key, operator, value, "");
-  }
-
-  /**
    * Creates and validates a constraint.
    *
    * @param key the name of a {@link NodeAttribute}, such as {@code node.labels.zone}

@@ -72,27 +72,6 @@ public record JobPolicy(
   private static final int MAX_CONCURRENT_RUNS = 256;
 
   /**
-   * Creates a policy that allows one run at a time, unless the schedule allows runs to overlap.
-   *
-   * @param schedule the schedule on which the job runs automatically, or null for none
-   * @param onRequest whether the job runs only when a run is requested
-   * @param deadline the maximum duration of a run, or null for no limit
-   * @param parameters the optional parameters of a run, with their default values
-   * @param required the names of the parameters that every run must supply
-   * @param keepRuns the number of runs to keep with their tasks, or 0 for the default of 10
-   * @throws InvalidSpecException if a value is out of range, or two settings contradict each other
-   */
-  public JobPolicy(
-      @Nullable JobSchedule schedule,
-      boolean onRequest,
-      @Nullable Duration deadline,
-      Map<String, String> parameters,
-      Set<String> required,
-      int keepRuns) {
-    this(schedule, onRequest, deadline, parameters, required, keepRuns, 0);
-  }
-
-  /**
    * Creates and validates a job policy. Null collections are treated as empty.
    *
    * @param schedule the schedule on which the job runs automatically, or null for none

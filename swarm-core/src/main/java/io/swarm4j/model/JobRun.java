@@ -37,45 +37,6 @@ public record JobRun(
     implements JobRunBuilder.With {
 
   /**
-   * Creates a job run with {@code reachesLaterNodes} set to false. Nodes that join after the run
-   * has finished do not execute it.
-   *
-   * @param iteration the number of the run, starting at 1
-   * @param specVersion the version of the job's spec that the run uses
-   * @param firstSlot the number of the run's first slot, if the job is replicated rather than
-   *     global
-   * @param due the time for which the run was scheduled, or null if it was not started by a
-   *     schedule
-   * @param startedAt the time at which the run started
-   * @param endedAt the time at which the run finished, or null while it is active
-   * @param state the progress or outcome of the run
-   * @param message a human-readable description of the state
-   * @param parameters the parameters that were passed to the run, without the policy's defaults
-   */
-  public JobRun(
-      int iteration,
-      long specVersion,
-      int firstSlot,
-      @Nullable Instant due,
-      Instant startedAt,
-      @Nullable Instant endedAt,
-      State state,
-      String message,
-      Map<String, String> parameters) {
-    this(
-        iteration,
-        specVersion,
-        firstSlot,
-        due,
-        startedAt,
-        endedAt,
-        state,
-        message,
-        parameters,
-        false);
-  }
-
-  /**
    * Creates a job run. A null map of parameters is treated as empty.
    *
    * @param iteration the number of the run, starting at 1

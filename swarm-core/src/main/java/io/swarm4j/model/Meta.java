@@ -47,20 +47,7 @@ public record Meta(
    * @param updatedAt the time at which the object was last written
    */
   public Meta(long version, Instant createdAt, Instant updatedAt) {
-    this(version, createdAt, updatedAt, Scope.DEFAULT);
-  }
-
-  /**
-   * Creates the metadata of an object that has no owner.
-   *
-   * @param version the store revision at which the object was last written
-   * @param createdAt the time at which the object was first written
-   * @param updatedAt the time at which the object was last written
-   * @param scope the name of the object's {@link Scope}, or an empty string for the default scope
-   * @since 0.3.0
-   */
-  public Meta(long version, Instant createdAt, Instant updatedAt, String scope) {
-    this(version, createdAt, updatedAt, scope, null);
+    this(version, createdAt, updatedAt, Scope.DEFAULT, null);
   }
 
   /**

@@ -82,53 +82,6 @@ public record Mount(
   }
 
   /**
-   * Creates a mount of the whole source, without a subpath or additional options.
-   *
-   * @param type the kind of mount; null means {@link MountType#VOLUME}
-   * @param source the host path of a bind mount or the name of a volume, or null for a tmpfs or an
-   *     anonymous volume
-   * @param target the absolute path inside the task
-   * @param readOnly whether the task is prevented from writing to the mount
-   * @param propagation the propagation mode of a bind mount, such as {@code rprivate}, or null for
-   *     the default
-   * @param driver the name of the volume driver; null means {@code local}
-   * @param driverOptions the options of the volume driver
-   * @param labels the labels that the volume receives if it is created for this mount
-   * @param noCopy whether a new volume stays empty instead of being populated from the image
-   * @param tmpfsBytes the size of a tmpfs in bytes, or 0 for no limit
-   * @param tmpfsMode the permission bits of a tmpfs, or 0 for the default
-   * @throws InvalidSpecException if the target is missing, a bind mount has no source, a tmpfs has
-   *     a source, or the tmpfs size is negative
-   */
-  public Mount(
-      MountType type,
-      @Nullable String source,
-      String target,
-      boolean readOnly,
-      @Nullable String propagation,
-      @Nullable String driver,
-      Map<String, String> driverOptions,
-      Map<String, String> labels,
-      boolean noCopy,
-      long tmpfsBytes,
-      int tmpfsMode) {
-    this(
-        type,
-        source,
-        target,
-        readOnly,
-        propagation,
-        driver,
-        driverOptions,
-        labels,
-        noCopy,
-        tmpfsBytes,
-        tmpfsMode,
-        null,
-        List.of());
-  }
-
-  /**
    * Creates and validates a mount. Null lists and maps are treated as empty.
    *
    * @param type the kind of mount; null means {@link MountType#VOLUME}

@@ -48,21 +48,6 @@ public record MovePolicy(
       new MovePolicy(
           Allowance.percent(25), 0, OnDrain.GRADUAL, OnPlacementChange.GRADUAL, LocalData.PREFERS);
 
-  /**
-   * Creates a policy under which tasks prefer, but do not require, the node that has their volume.
-   *
-   * @param maxMissing how many of the service's desired tasks may be unavailable at the same time
-   * @param parallelism how many tasks move at the same time, or 0 to use {@code maxMissing} with a
-   *     minimum of one
-   * @param onDrain how tasks leave a node that is drained
-   * @param onPlacementChange how tasks leave a node that no longer satisfies their placement
-   * @throws InvalidSpecException if the parallelism is negative
-   */
-  public MovePolicy(
-      Allowance maxMissing, int parallelism, OnDrain onDrain, OnPlacementChange onPlacementChange) {
-    this(maxMissing, parallelism, onDrain, onPlacementChange, LocalData.PREFERS);
-  }
-
   /** Specifies how tasks leave a node that is drained. */
   public enum OnDrain {
     /**

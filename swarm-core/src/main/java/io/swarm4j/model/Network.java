@@ -40,27 +40,13 @@ public record Network(
   }
 
   /**
-   * Creates a network that is not on the LAN of the hosts.
-   *
-   * @param id the id of the network
-   * @param meta the version, timestamps and scope of this object
-   * @param spec the settings that the user requested
-   * @param pools the allocated subnets, or an empty list until the network is first used
-   * @param vni the VXLAN network identifier, or 0 until the network is first used
-   */
-  public Network(
-      NetworkId id, Meta meta, NetworkSpec spec, List<NetworkSpec.IpPool> pools, int vni) {
-    this(id, meta, spec, pools, vni, false);
-  }
-
-  /**
    * {@return a new network that has not been stored and has no subnets yet}
    *
    * @param id the id of the network
    * @param spec the requested settings
    */
   public static Network create(NetworkId id, NetworkSpec spec) {
-    return new Network(id, Meta.NEW, spec, List.of(), 0);
+    return new Network(id, Meta.NEW, spec, List.of(), 0, false);
   }
 
   /** {@return the name of this network} */

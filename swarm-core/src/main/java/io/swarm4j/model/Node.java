@@ -105,33 +105,7 @@ public record Node(
       NodeStatus status,
       NodeRole role,
       @Nullable ManagerStatus manager) {
-    this(id, meta, spec, description, status, role, manager, List.of());
-  }
-
-  /**
-   * Creates a node that is not being drained.
-   *
-   * @param id the id of the node
-   * @param meta the version and timestamps of this object
-   * @param spec the settings that operators have chosen for the node
-   * @param description the properties that the node has reported, or {@link
-   *     NodeDescription#UNKNOWN} before it first connects
-   * @param status the node's connection state
-   * @param role the node's current role, which may lag behind the role in its spec
-   * @param manager the node's status as a manager, or null for a worker
-   * @param attachments the node's own addresses on the networks that its tasks use, if the data
-   *     plane needs such addresses
-   */
-  public Node(
-      NodeId id,
-      Meta meta,
-      NodeSpec spec,
-      NodeDescription description,
-      NodeStatus status,
-      NodeRole role,
-      @Nullable ManagerStatus manager,
-      List<Attachment> attachments) {
-    this(id, meta, spec, description, status, role, manager, attachments, null);
+    this(id, meta, spec, description, status, role, manager, List.of(), null);
   }
 
   @Override

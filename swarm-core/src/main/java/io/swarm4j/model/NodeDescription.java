@@ -84,35 +84,6 @@ public record NodeDescription(
       String engineVersion,
       Map<String, String> engineLabels,
       List<Plugin> plugins) {
-    this(hostname, platform, resources, engineVersion, engineLabels, plugins, null, List.of(), "");
-  }
-
-  /**
-   * Creates the description of a node that supports only the first feature level.
-   *
-   * @param hostname the host name of the node
-   * @param platform the operating system and processor architecture
-   * @param resources the total resources of the node
-   * @param engineVersion the version of the node's runtime
-   * @param engineLabels the labels of the node's runtime, which constraints match as {@code
-   *     engine.labels.<key>}
-   * @param plugins the runtime's plug-ins, or an empty list if the node reported none
-   * @param trust the fingerprints and expiry of the node's certificates, or null in a swarm without
-   *     certificates
-   * @param stuckRemovals the leftovers of tasks that the node has so far failed to remove
-   * @param trouble a description of any other problem of the runtime, or an empty string if there
-   *     is none
-   */
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      String engineVersion,
-      Map<String, String> engineLabels,
-      List<Plugin> plugins,
-      @Nullable Trust trust,
-      List<StuckRemoval> stuckRemovals,
-      String trouble) {
     this(
         hostname,
         platform,
@@ -120,169 +91,16 @@ public record NodeDescription(
         engineVersion,
         engineLabels,
         plugins,
-        trust,
-        stuckRemovals,
-        trouble,
-        FeatureLevel.FIRST);
-  }
-
-  /**
-   * Creates the description of a node that has no relay, and reports neither its images nor its
-   * host's networks.
-   *
-   * @param hostname the host name of the node
-   * @param platform the operating system and processor architecture
-   * @param resources the total resources of the node
-   * @param engineVersion the version of the node's runtime
-   * @param engineLabels the labels of the node's runtime, which constraints match as {@code
-   *     engine.labels.<key>}
-   * @param plugins the runtime's plug-ins, or an empty list if the node reported none
-   * @param trust the fingerprints and expiry of the node's certificates, or null in a swarm without
-   *     certificates
-   * @param stuckRemovals the leftovers of tasks that the node has so far failed to remove
-   * @param trouble a description of any other problem of the runtime, or an empty string if there
-   *     is none
-   * @param featureLevel the highest {@link FeatureLevel} that the node supports
-   * @since 0.2.0
-   */
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      String engineVersion,
-      Map<String, String> engineLabels,
-      List<Plugin> plugins,
-      @Nullable Trust trust,
-      List<StuckRemoval> stuckRemovals,
-      String trouble,
-      int featureLevel) {
-    this(
-        hostname,
-        platform,
-        resources,
-        engineVersion,
-        engineLabels,
-        plugins,
-        trust,
-        stuckRemovals,
-        trouble,
-        featureLevel,
-        null);
-  }
-
-  /**
-   * Creates the description of a node that reports neither the images that it can run nor the
-   * subnets that its host uses outside the swarm.
-   *
-   * @param hostname the host name of the node
-   * @param platform the operating system and processor architecture
-   * @param resources the total resources of the node
-   * @param engineVersion the version of the node's runtime
-   * @param engineLabels the labels of the node's runtime, which constraints match as {@code
-   *     engine.labels.<key>}
-   * @param plugins the runtime's plug-ins, or an empty list if the node reported none
-   * @param trust the fingerprints and expiry of the node's certificates, or null in a swarm without
-   *     certificates
-   * @param stuckRemovals the leftovers of tasks that the node has so far failed to remove
-   * @param trouble a description of any other problem of the runtime, or an empty string if there
-   *     is none
-   * @param featureLevel the highest {@link FeatureLevel} that the node supports
-   * @param relay the relay through which other machines reach the node's tasks, or null if the node
-   *     has no relay
-   * @since 0.2.0
-   */
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      String engineVersion,
-      Map<String, String> engineLabels,
-      List<Plugin> plugins,
-      @Nullable Trust trust,
-      List<StuckRemoval> stuckRemovals,
-      String trouble,
-      int featureLevel,
-      @Nullable Relay relay) {
-    this(
-        hostname,
-        platform,
-        resources,
-        engineVersion,
-        engineLabels,
-        plugins,
-        trust,
-        stuckRemovals,
-        trouble,
-        featureLevel,
-        relay,
+        null,
+        List.of(),
+        "",
+        FeatureLevel.FIRST,
+        null,
         null,
         List.of(),
         List.of(),
         "",
-        List.of());
-  }
-
-  /**
-   * Creates the description of a node that reports no reserved ports.
-   *
-   * @param hostname the host name of the node
-   * @param platform the operating system and processor architecture
-   * @param resources the total resources of the node
-   * @param engineVersion the version of the node's runtime
-   * @param engineLabels the labels of the node's runtime, which constraints match as {@code
-   *     engine.labels.<key>}
-   * @param plugins the runtime's plug-ins, or an empty list if the node reported none
-   * @param trust the fingerprints and expiry of the node's certificates, or null in a swarm without
-   *     certificates
-   * @param stuckRemovals the leftovers of tasks that the node has so far failed to remove
-   * @param trouble a description of any other problem of the runtime, or an empty string if there
-   *     is none
-   * @param featureLevel the highest {@link FeatureLevel} that the node supports
-   * @param relay the relay through which other machines reach the node's tasks, or null if the node
-   *     has no relay
-   * @param images the images that the node can run, or null if the node did not report them
-   * @param hostSubnets the subnets that the host's routes and engine networks use outside the swarm
-   * @param declared the encoded specs of the workers that the node's application declares
-   * @param dataPathAddress the address to which other nodes send overlay packets and probes of that
-   *     path
-   * @param ownRanges the addresses of the host and the subnets of its engine's bridges, which tasks
-   *     of named scopes must not reach
-   * @since 0.3.0
-   */
-  public NodeDescription(
-      String hostname,
-      Platform platform,
-      Resources resources,
-      String engineVersion,
-      Map<String, String> engineLabels,
-      List<Plugin> plugins,
-      @Nullable Trust trust,
-      List<StuckRemoval> stuckRemovals,
-      String trouble,
-      int featureLevel,
-      @Nullable Relay relay,
-      @Nullable Images images,
-      List<Subnet> hostSubnets,
-      List<Payload> declared,
-      String dataPathAddress,
-      List<Subnet> ownRanges) {
-    this(
-        hostname,
-        platform,
-        resources,
-        engineVersion,
-        engineLabels,
-        plugins,
-        trust,
-        stuckRemovals,
-        trouble,
-        featureLevel,
-        relay,
-        images,
-        hostSubnets,
-        declared,
-        dataPathAddress,
-        ownRanges,
+        List.of(),
         List.of());
   }
 

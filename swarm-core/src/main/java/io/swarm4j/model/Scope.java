@@ -89,30 +89,6 @@ public record Scope(
   }
 
   /**
-   * Creates a scope without a policy, in the form that version 0.3.0 stored.
-   *
-   * @param id the id of the scope
-   * @param meta the version and timestamps of this object
-   * @param name the name of the scope
-   * @param quota the resource limits of the scope; null means no limits
-   * @param generation the store revision at which the scope was created, which is where its history
-   *     begins
-   * @param removed the time at which the scope was removed, or null if it was not
-   * @param certificates the certificates that give clients of the Engine API access to this scope
-   * @throws InvalidSpecException if the name is malformed or could be mistaken for an id
-   */
-  public Scope(
-      ScopeId id,
-      Meta meta,
-      String name,
-      ScopeQuota quota,
-      long generation,
-      @Nullable Instant removed,
-      List<ClientCertificate> certificates) {
-    this(id, meta, name, quota, generation, removed, certificates, null, 0, false);
-  }
-
-  /**
    * Creates a scope without client certificates or a policy.
    *
    * @param id the id of the scope
@@ -131,7 +107,7 @@ public record Scope(
       ScopeQuota quota,
       long generation,
       @Nullable Instant removed) {
-    this(id, meta, name, quota, generation, removed, List.of());
+    this(id, meta, name, quota, generation, removed, List.of(), null, 0, false);
   }
 
   /**

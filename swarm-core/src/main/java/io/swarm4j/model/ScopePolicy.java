@@ -43,7 +43,7 @@ public record ScopePolicy(
     @SinceLevel(5) @Nullable Boolean checksImages) {
   /** The empty policy, which inherits all its settings. */
   public static final ScopePolicy NONE =
-      new ScopePolicy(List.of(), List.of(), List.of(), List.of(), null);
+      new ScopePolicy(List.of(), List.of(), List.of(), List.of(), null, null, null);
 
   /**
    * Creates and validates a policy. Null lists are treated as empty.
@@ -90,29 +90,6 @@ public record ScopePolicy(
           "a key such as node.labels.zone, node.labels.* or node.role");
     }
     check.orThrow();
-  }
-
-  /**
-   * Creates and validates a policy that inherits the settings {@code awaitsRemovedNodes} and {@code
-   * checksImages}.
-   *
-   * @param ports the ports that a service may choose to publish, each a number or a range such as
-   *     {@code 8000-8999}
-   * @param images the patterns for the images that may run
-   * @param nodes the placement constraints that are added to every service
-   * @param constraints the keys that a service may use in its own constraints, such as {@code
-   *     node.labels.zone}
-   * @param localData the default for services that do not set the label {@code
-   *     swarm4j.moves.local-data}, or null to inherit it
-   * @throws InvalidSpecException if a port range, image pattern or constraint key is invalid
-   */
-  public ScopePolicy(
-      List<String> ports,
-      List<String> images,
-      List<Constraint> nodes,
-      List<String> constraints,
-      @Nullable LocalData localData) {
-    this(ports, images, nodes, constraints, localData, null, null);
   }
 
   private static boolean isRange(String text) {

@@ -71,168 +71,6 @@ public record Service(
   public static final int MOST_ROLLOUTS = 10;
 
   /**
-   * Creates a service in the form that version 0.1.0 stored, with defaults for the components that
-   * were added later.
-   *
-   * @param id the id of the service
-   * @param meta the version, timestamps and scope of this object
-   * @param spec the current spec
-   * @param specVersion the version of the current spec, which starts at 1 and increases by one with
-   *     each change
-   * @param history the earlier specs, newest first
-   * @param previousVersion the spec version that a rollback returns to, or 0 if there is none
-   * @param endpoint the allocated virtual addresses and published ports
-   * @param updateStatus the status of the current or most recent rolling update, or null if there
-   *     is none
-   * @param job the progress of the job, or null if the service is not a job
-   * @param removed the time at which the service was removed, or null if it was not
-   * @param rollouts the most recent updates and rollbacks, newest first
-   */
-  public Service(
-      ServiceId id,
-      Meta meta,
-      ServiceSpec spec,
-      long specVersion,
-      List<SpecRevision> history,
-      long previousVersion,
-      Endpoint endpoint,
-      @Nullable UpdateStatus updateStatus,
-      @Nullable JobStatus job,
-      @Nullable Instant removed,
-      List<RolloutRecord> rollouts) {
-    this(
-        id,
-        meta,
-        spec,
-        specVersion,
-        history,
-        previousVersion,
-        endpoint,
-        updateStatus,
-        job,
-        removed,
-        rollouts,
-        0,
-        false);
-  }
-
-  /**
-   * Creates a service that has no canary tasks, and whose current spec is not waiting for jobs,
-   * canaries or approval.
-   *
-   * @param id the id of the service
-   * @param meta the version, timestamps and scope of this object
-   * @param spec the current spec
-   * @param specVersion the version of the current spec, which starts at 1 and increases by one with
-   *     each change
-   * @param history the earlier specs, newest first
-   * @param previousVersion the spec version that a rollback returns to, or 0 if there is none
-   * @param endpoint the allocated virtual addresses and published ports
-   * @param updateStatus the status of the current or most recent rolling update, or null if there
-   *     is none
-   * @param job the progress of the job, or null if the service is not a job
-   * @param removed the time at which the service was removed, or null if it was not
-   * @param rollouts the most recent updates and rollbacks, newest first
-   * @param envKnownFrom the first spec version that stores the order of the environment variables
-   *     and the names of the variables to unset, or 0 if there is none. Swarm4J 0.1.0 did not store
-   *     this information
-   * @param repeated whether a client of the Docker Engine API has submitted the current spec again
-   * @since 0.2.0
-   */
-  public Service(
-      ServiceId id,
-      Meta meta,
-      ServiceSpec spec,
-      long specVersion,
-      List<SpecRevision> history,
-      long previousVersion,
-      Endpoint endpoint,
-      @Nullable UpdateStatus updateStatus,
-      @Nullable JobStatus job,
-      @Nullable Instant removed,
-      List<RolloutRecord> rollouts,
-      long envKnownFrom,
-      boolean repeated) {
-    this(
-        id,
-        meta,
-        spec,
-        specVersion,
-        history,
-        previousVersion,
-        endpoint,
-        updateStatus,
-        job,
-        removed,
-        rollouts,
-        envKnownFrom,
-        repeated,
-        null,
-        List.of());
-  }
-
-  /**
-   * Creates a service in the form that version 0.3.0 stored, without an abandoned version or a
-   * declared replica count.
-   *
-   * @param id the id of the service
-   * @param meta the version, timestamps and scope of this object
-   * @param spec the current spec
-   * @param specVersion the version of the current spec, which starts at 1 and increases by one with
-   *     each change
-   * @param history the earlier specs, newest first
-   * @param previousVersion the spec version that a rollback returns to, or 0 if there is none
-   * @param endpoint the allocated virtual addresses and published ports
-   * @param updateStatus the status of the current or most recent rolling update, or null if there
-   *     is none
-   * @param job the progress of the job, or null if the service is not a job
-   * @param removed the time at which the service was removed, or null if it was not
-   * @param rollouts the most recent updates and rollbacks, newest first
-   * @param envKnownFrom the first spec version that records hidden environment variables and the
-   *     order of variables, or 0 if there is none
-   * @param repeated whether a client of the Docker Engine API has submitted the current spec again
-   * @param hold the status of the current spec while it waits for jobs, canaries or approval before
-   *     replacing tasks, or null if it is not waiting
-   * @param canarySlots the numbers of the extra slots that run canary tasks
-   * @since 0.3.0
-   */
-  public Service(
-      ServiceId id,
-      Meta meta,
-      ServiceSpec spec,
-      long specVersion,
-      List<SpecRevision> history,
-      long previousVersion,
-      Endpoint endpoint,
-      @Nullable UpdateStatus updateStatus,
-      @Nullable JobStatus job,
-      @Nullable Instant removed,
-      List<RolloutRecord> rollouts,
-      long envKnownFrom,
-      boolean repeated,
-      @Nullable Hold hold,
-      List<Integer> canarySlots) {
-    this(
-        id,
-        meta,
-        spec,
-        specVersion,
-        history,
-        previousVersion,
-        endpoint,
-        updateStatus,
-        job,
-        removed,
-        rollouts,
-        envKnownFrom,
-        repeated,
-        hold,
-        canarySlots,
-        0,
-        null);
-  }
-
-  /**
    * Creates a service. Null lists are treated as empty, and null metadata and a null endpoint
    * receive their defaults.
    *
@@ -459,7 +297,11 @@ public record Service(
         removed,
         rollouts,
         envKnownFrom,
-        false);
+        false,
+        null,
+        List.of(),
+        0,
+        null);
   }
 
   /**

@@ -75,48 +75,6 @@ public record ServiceSpec(
   public static final ServiceMode DEFAULT_MODE = new ServiceMode.Replicated(1);
 
   /**
-   * Creates a service spec without registry credentials.
-   *
-   * @param name the name of the service, which must be a DNS label and unique in its scope,
-   *     ignoring case
-   * @param labels free-form metadata
-   * @param task the program that each task runs, with its resources, placement and networks
-   * @param mode the number and kind of tasks; null means one replica
-   * @param update how an update replaces tasks, or null for {@link UpdatePolicy#DEFAULT}
-   * @param rollback how a rollback replaces tasks, or null for {@link UpdatePolicy#DEFAULT}
-   * @param endpoint the published ports and the DNS mode; null means {@link EndpointSpec#NONE}
-   * @param disconnect the policy for tasks on an unreachable node, or null to replace them as soon
-   *     as the node is down, as Docker does
-   * @param job when and how a job runs, or null for {@link JobPolicy#AT_ONCE}
-   * @throws InvalidSpecException if the name is invalid, the task is missing, or two settings
-   *     contradict each other
-   */
-  public ServiceSpec(
-      String name,
-      Map<String, String> labels,
-      TaskSpec task,
-      ServiceMode mode,
-      @Nullable UpdatePolicy update,
-      @Nullable UpdatePolicy rollback,
-      EndpointSpec endpoint,
-      @Nullable DisconnectPolicy disconnect,
-      @Nullable JobPolicy job) {
-    this(
-        name,
-        labels,
-        task,
-        mode,
-        update,
-        rollback,
-        endpoint,
-        disconnect,
-        job,
-        null,
-        false,
-        List.of());
-  }
-
-  /**
    * Creates and validates a service spec. Null lists and maps are treated as empty.
    *
    * @param name the name of the service, which must be a DNS label and unique in its scope,

@@ -47,52 +47,6 @@ public record Task(
     implements StoreObject, TaskBuilder.With {
 
   /**
-   * Creates a task that does not replace a running task.
-   *
-   * @param id the id of the task
-   * @param meta the version, timestamps and scope of this object
-   * @param serviceId the id of the task's service
-   * @param specVersion the version of the service's spec that the task runs
-   * @param slot the slot that the task occupies
-   * @param nodeId the id of the task's node, or null until a node is chosen
-   * @param desiredState the state that the managers want the task to reach
-   * @param status the observed state of the task
-   * @param attachments the task's addresses on its networks
-   * @param assigned the user-defined resources, such as GPUs, that are assigned to the task
-   * @param iteration the number of the job run that the task belongs to, or 0 if the service is not
-   *     a job
-   * @param generation the store revision at which the task was created
-   */
-  public Task(
-      TaskId id,
-      Meta meta,
-      ServiceId serviceId,
-      long specVersion,
-      SlotKey slot,
-      @Nullable NodeId nodeId,
-      TaskState desiredState,
-      TaskStatus status,
-      List<Attachment> attachments,
-      List<GenericResource> assigned,
-      int iteration,
-      long generation) {
-    this(
-        id,
-        meta,
-        serviceId,
-        specVersion,
-        slot,
-        nodeId,
-        desiredState,
-        status,
-        attachments,
-        assigned,
-        iteration,
-        generation,
-        null);
-  }
-
-  /**
    * Creates a task. Null metadata is replaced by {@link Meta#NEW}, and null lists are treated as
    * empty.
    *

@@ -112,59 +112,6 @@ public record TaskStatus(
   }
 
   /**
-   * Creates a status without the cause of an end. In any state other than {@link
-   * TaskState#RUNNING}, a null reason is replaced by {@link Reason.InProgress}.
-   *
-   * @param state the lifecycle state that the task has reached
-   * @param at the time at which the task reached that state
-   * @param message a short description in Docker's wording, such as {@code started}
-   * @param err the error message, or an empty string if there is none
-   * @param reason the reason why the task is not running or not serving, or null while it is
-   *     serving
-   * @param container the status of the task's container or process, or null before it is created
-   * @param health the result of the task's health checks, or null if it has none or they have not
-   *     started
-   * @param marks the facts about the task on which the managers act
-   * @since 0.10.0
-   */
-  public TaskStatus(
-      TaskState state,
-      Instant at,
-      String message,
-      String err,
-      @Nullable Reason reason,
-      @Nullable ContainerStatus container,
-      @Nullable TaskHealth health,
-      Set<Mark> marks) {
-    this(state, at, message, err, reason, container, health, marks, null);
-  }
-
-  /**
-   * Creates a status without marks. In any state other than {@link TaskState#RUNNING}, a null
-   * reason is replaced by {@link Reason.InProgress}.
-   *
-   * @param state the lifecycle state that the task has reached
-   * @param at the time at which the task reached that state
-   * @param message a short description in Docker's wording, such as {@code started}
-   * @param err the error message, or an empty string if there is none
-   * @param reason the reason why the task is not running or not serving, or null while it is
-   *     serving
-   * @param container the status of the task's container or process, or null before it is created
-   * @param health the result of the task's health checks, or null if it has none or they have not
-   *     started
-   */
-  public TaskStatus(
-      TaskState state,
-      Instant at,
-      String message,
-      String err,
-      @Nullable Reason reason,
-      @Nullable ContainerStatus container,
-      @Nullable TaskHealth health) {
-    this(state, at, message, err, reason, container, health, Set.of());
-  }
-
-  /**
    * Creates a status without health check results.
    *
    * @param state the lifecycle state that the task has reached
@@ -182,7 +129,7 @@ public record TaskStatus(
       String err,
       @Nullable Reason reason,
       @Nullable ContainerStatus container) {
-    this(state, at, message, err, reason, container, null);
+    this(state, at, message, err, reason, container, null, Set.of(), null);
   }
 
   /**
@@ -210,7 +157,15 @@ public record TaskStatus(
   public TaskStatus advance(TaskState newState, Instant newAt, String newMessage) {
     Reason kept = reason != null && reason.isHold() ? reason : null;
     return new TaskStatus(
-        newState, newAt, newMessage, kept == null ? "" : err, kept, container, health);
+        newState,
+        newAt,
+        newMessage,
+        kept == null ? "" : err,
+        kept,
+        container,
+        health,
+        Set.of(),
+        null);
   }
 
   /**
@@ -247,7 +202,8 @@ public record TaskStatus(
         new Reason.Stopped(why),
         container,
         health,
-        Set.of(Mark.STOPPING));
+        Set.of(Mark.STOPPING),
+        null);
   }
 
   /**
@@ -348,34 +304,6 @@ public record TaskStatus(
     }
 
     /**
-     * Creates a container status that says nothing about the image's volumes.
-     *
-     * @param id the id that the runtime assigned
-     * @param pid the process id, or 0 if there is none
-     * @param exitCode the exit code, or null until the program has exited
-     * @param exposedPorts the TCP ports on which the task listens, as far as the runtime knows
-     * @param address the address at which the node reaches the task, or null if it uses the
-     *     addresses of the task's network attachments
-     * @param payloads the versions of the secrets and configs that the task currently has
-     * @param result the value that the task's code passed to {@code JvmTask.result}, or null unless
-     *     the task has completed with a result
-     * @param localVolumes the targets of the mounts whose volumes exist only on the task's node, or
-     *     null if the node has not checked that. Nodes check the volumes of single writers
-     * @since 0.9.0
-     */
-    public ContainerStatus(
-        String id,
-        long pid,
-        @Nullable Integer exitCode,
-        List<Integer> exposedPorts,
-        @Nullable Ip address,
-        List<PayloadVersion> payloads,
-        @Nullable Payload result,
-        @Nullable List<String> localVolumes) {
-      this(id, pid, exitCode, exposedPorts, address, payloads, result, localVolumes, List.of());
-    }
-
-    /**
      * {@return a copy of this status with the given volumes of the image}
      *
      * @param paths the paths below the task's mounts at which the image declares a volume
@@ -384,31 +312,6 @@ public record TaskStatus(
     public ContainerStatus withImageVolumes(List<String> paths) {
       return new ContainerStatus(
           id, pid, exitCode, exposedPorts, address, payloads, result, localVolumes, paths);
-    }
-
-    /**
-     * Creates a container status that says nothing about volumes.
-     *
-     * @param id the id that the runtime assigned
-     * @param pid the process id, or 0 if there is none
-     * @param exitCode the exit code, or null until the program has exited
-     * @param exposedPorts the TCP ports on which the task listens, as far as the runtime knows
-     * @param address the address at which the node reaches the task, or null if it uses the
-     *     addresses of the task's network attachments
-     * @param payloads the versions of the secrets and configs that the task currently has
-     * @param result the value that the task's code passed to {@code JvmTask.result}, or null unless
-     *     the task has completed with a result
-     * @since 0.3.0
-     */
-    public ContainerStatus(
-        String id,
-        long pid,
-        @Nullable Integer exitCode,
-        List<Integer> exposedPorts,
-        @Nullable Ip address,
-        List<PayloadVersion> payloads,
-        @Nullable Payload result) {
-      this(id, pid, exitCode, exposedPorts, address, payloads, result, null);
     }
 
     /**
@@ -424,27 +327,6 @@ public record TaskStatus(
     }
 
     /**
-     * Creates a container status without a result.
-     *
-     * @param id the id that the runtime assigned
-     * @param pid the process id, or 0 if there is none
-     * @param exitCode the exit code, or null until the program has exited
-     * @param exposedPorts the TCP ports on which the task listens, as far as the runtime knows
-     * @param address the address at which the node reaches the task, or null if it uses the
-     *     addresses of the task's network attachments
-     * @param payloads the versions of the secrets and configs that the task currently has
-     */
-    public ContainerStatus(
-        String id,
-        long pid,
-        @Nullable Integer exitCode,
-        List<Integer> exposedPorts,
-        @Nullable Ip address,
-        List<PayloadVersion> payloads) {
-      this(id, pid, exitCode, exposedPorts, address, payloads, null);
-    }
-
-    /**
      * {@return a copy of this status with the given result}
      *
      * @param answer the result of the task's code, or null for none
@@ -453,20 +335,6 @@ public record TaskStatus(
     public ContainerStatus withResult(@Nullable Payload answer) {
       return new ContainerStatus(
           id, pid, exitCode, exposedPorts, address, payloads, answer, localVolumes, imageVolumes);
-    }
-
-    /**
-     * Creates the status of a container that has no secrets, configs or result. The node reaches
-     * the container at the addresses that the task has on its networks.
-     *
-     * @param id the id that the runtime assigned
-     * @param pid the process id, or 0 if there is none
-     * @param exitCode the exit code, or null until the program has exited
-     * @param exposedPorts the TCP ports on which the task listens, as far as the runtime knows
-     */
-    public ContainerStatus(
-        String id, long pid, @Nullable Integer exitCode, List<Integer> exposedPorts) {
-      this(id, pid, exitCode, exposedPorts, null);
     }
 
     /**
@@ -485,7 +353,7 @@ public record TaskStatus(
         @Nullable Integer exitCode,
         List<Integer> exposedPorts,
         @Nullable Ip address) {
-      this(id, pid, exitCode, exposedPorts, address, List.of());
+      this(id, pid, exitCode, exposedPorts, address, List.of(), null, null, List.of());
     }
 
     /**

@@ -123,52 +123,12 @@ public record UpdatePolicy(
           0,
           UpdateOrder.STOP_FIRST,
           null,
-          WhilePaused.REFILL);
-
-  /**
-   * Creates a policy that starts replacing tasks immediately, without waiting for jobs, canaries or
-   * approval.
-   *
-   * @param parallelism the number of slots that are updated at the same time, or 0 for all slots
-   * @param delay the pause after each updated slot; null means no pause
-   * @param failureAction the action to take when too many new tasks fail; null means {@link
-   *     FailureAction#PAUSE}
-   * @param monitor the time after a new task's start during which its exit counts as a failure of
-   *     the update; null means 5 seconds
-   * @param maxFailureRatio the fraction of slots, from 0 to 1, that may fail without triggering
-   *     {@code failureAction}
-   * @param order whether the old task stops before the new task starts; null means {@link
-   *     UpdateOrder#STOP_FIRST}
-   * @param progressDeadline the time after which the update fails if no slot has been completed
-   *     meanwhile, or null for no limit
-   * @param whilePaused whether a task that exits during a paused update is replaced; null means
-   *     {@link WhilePaused#REFILL}
-   * @throws InvalidSpecException if a value is out of range
-   */
-  public UpdatePolicy(
-      int parallelism,
-      Duration delay,
-      FailureAction failureAction,
-      Duration monitor,
-      double maxFailureRatio,
-      UpdateOrder order,
-      @Nullable Duration progressDeadline,
-      WhilePaused whilePaused) {
-    this(
-        parallelism,
-        delay,
-        failureAction,
-        monitor,
-        maxFailureRatio,
-        order,
-        progressDeadline,
-        whilePaused,
-        List.of(),
-        0,
-        null,
-        null,
-        false);
-  }
+          WhilePaused.REFILL,
+          List.of(),
+          0,
+          null,
+          null,
+          false);
 
   /**
    * Creates and validates an update policy.

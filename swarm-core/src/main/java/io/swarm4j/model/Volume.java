@@ -49,23 +49,6 @@ public record Volume(
   }
 
   /**
-   * Creates a volume whose node is not waiting to rejoin the swarm after a recovery, so that {@link
-   * #awaited()} is false.
-   *
-   * @param id the id of the volume
-   * @param meta the version, timestamps and scope of this object
-   * @param name the name of the volume, with any placeholders expanded
-   * @param home the id of the node that has the data
-   * @param hostname the host name of the home node
-   * @param claims the slots whose data the volume holds, or an empty list if all of them have moved
-   *     to other nodes
-   */
-  public Volume(
-      VolumeId id, Meta meta, String name, NodeId home, String hostname, List<Claim> claims) {
-    this(id, meta, name, home, hostname, claims, false);
-  }
-
-  /**
    * Records that a volume holds the data of one slot of a service. A claim refers to the service by
    * name, so it remains valid if the service is removed and created again.
    *

@@ -96,7 +96,8 @@ public final class JobWrites {
             null,
             JobRun.State.RUNNING,
             "running",
-            parameters);
+            parameters,
+            false);
     JobStatus next = status.adding(run);
     return tx.put(present.withJob(next.withRuns(kept(tx, present, next.runs()))));
   }
@@ -220,7 +221,8 @@ public final class JobWrites {
             tx.now(),
             JobRun.State.SKIPPED,
             why,
-            Map.of());
+            Map.of(),
+            false);
     JobStatus next = status(tx, service).adding(skipped);
     return tx.put(service.withJob(next.withRuns(kept(tx, service, next.runs()))));
   }
@@ -241,7 +243,8 @@ public final class JobWrites {
             null,
             JobRun.State.RUNNING,
             "running",
-            run.parameters());
+            run.parameters(),
+            false);
     List<JobRun> runs =
         status.runs().stream().map(each -> isSame(each, run) ? again : each).toList();
     return tx.put(service.withJob(status.withRuns(runs)));

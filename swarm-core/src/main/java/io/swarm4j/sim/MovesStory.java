@@ -2,6 +2,7 @@ package io.swarm4j.sim;
 
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.MovePolicy.Allowance;
+import io.swarm4j.model.MovePolicy.LocalData;
 import io.swarm4j.model.MovePolicy.OnDrain;
 import io.swarm4j.model.MovePolicy.OnPlacementChange;
 import io.swarm4j.model.Node.Availability;
@@ -93,7 +94,8 @@ final class MovesStory extends Story {
             any(List.of(Allowance.percent(25), Allowance.tasks(2), Allowance.tasks(0))),
             chance.nextInt(3),
             OnDrain.GRADUAL,
-            OnPlacementChange.GRADUAL);
+            OnPlacementChange.GRADUAL,
+            LocalData.PREFERS);
     ServiceSpec spec =
         ServiceSpec.of(name, "web:1")
             .withReplicas(1 + chance.nextInt(8))

@@ -234,7 +234,7 @@ class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser {
     }
     return CompletableFuture.completedFuture(
         new ContainerStatus(
-                "sim-" + task(), 1, null, context.service().task().container().exposedPorts())
+                "sim-" + task(), 1, null, context.service().task().container().exposedPorts(), null)
             .withPayloads(TaskFile.versions(context.files()))
             .withLocalVolumes(localVolumes()));
   }

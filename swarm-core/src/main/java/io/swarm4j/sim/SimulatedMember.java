@@ -164,7 +164,7 @@ final class SimulatedMember implements Formation.Member {
   @Override
   public Standing standing() {
     String swarm = disk.swarm() == null ? "" : disk.swarm().id;
-    return new Standing(instance, list(), disk.phase(), swarm, activity(), false);
+    return new Standing(instance, list(), disk.phase(), swarm, activity(), false, "", 0);
   }
 
   private Activity activity() {

@@ -308,6 +308,8 @@ public final class Confinement {
         null,
         null,
         List.of(),
-        cluster.featureLevel());
+        cluster.featureLevel(),
+        null,
+        null);
   }
 }

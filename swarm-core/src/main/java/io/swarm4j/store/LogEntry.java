@@ -41,23 +41,12 @@ public record LogEntry(
     authors = authors == null ? List.of() : authors;
   }
 
-  /** Creates an entry that is not attributed to any user or client. */
-  public LogEntry(
-      long term,
-      long revision,
-      Instant at,
-      List<StoreObject> puts,
-      List<Id> deletes,
-      List<Long> requests) {
-    this(term, revision, at, puts, deletes, requests, List.of());
-  }
-
   /**
    * Creates an entry that contains no forwarded requests and is not attributed to any user or
    * client.
    */
   public LogEntry(long term, long revision, Instant at, List<StoreObject> puts, List<Id> deletes) {
-    this(term, revision, at, puts, deletes, List.of());
+    this(term, revision, at, puts, deletes, List.of(), List.of());
   }
 
   /** Returns the number of objects that this entry creates, replaces or deletes. */

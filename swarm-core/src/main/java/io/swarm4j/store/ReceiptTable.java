@@ -118,7 +118,7 @@ final class ReceiptTable {
     int nameLength = Byte.toUnsignedInt(header.get());
     return new StoredRecord(
         id,
-        new Meta(version, created, created, new String(packed, HEADER, scopeLength, UTF_8)),
+        new Meta(version, created, created, new String(packed, HEADER, scopeLength, UTF_8), null),
         kind,
         new String(packed, HEADER + scopeLength, nameLength, UTF_8),
         new Payload(Arrays.copyOfRange(packed, HEADER + scopeLength + nameLength, packed.length)));

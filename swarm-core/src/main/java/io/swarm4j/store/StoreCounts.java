@@ -22,43 +22,18 @@ public record StoreCounts(
     long elections,
     Map<String, Long> refusedWrites,
     int differingManagers) {
-  static final StoreCounts NONE = new StoreCounts(0, Duration.ZERO, 0);
+  static final StoreCounts NONE = new StoreCounts(0, Duration.ZERO, 0, Map.of(), 0);
 
   /** Creates the counters with a copy of {@code refusedWrites}. */
   public StoreCounts {
     refusedWrites = Map.copyOf(refusedWrites);
   }
 
-  /**
-   * Creates the counters of a manager whose state differs from that of no other manager.
-   *
-   * @param commits the number of committed transactions
-   * @param commitTime the total duration of those transactions
-   * @param elections the number of times that the manager became the leader
-   * @param refusedWrites the number of refused writes, by the name of the check
-   * @since 0.6.0
-   */
-  public StoreCounts(
-      long commits, Duration commitTime, long elections, Map<String, Long> refusedWrites) {
-    this(commits, commitTime, elections, refusedWrites, 0);
-  }
-
-  /**
-   * Creates the counters of a manager that has had no write refused.
-   *
-   * @param commits the number of committed transactions
-   * @param commitTime the total duration of those transactions
-   * @param elections the number of times that the manager became the leader
-   */
-  public StoreCounts(long commits, Duration commitTime, long elections) {
-    this(commits, commitTime, elections, Map.of());
-  }
-
   StoreCounts committed(Duration took) {
-    return new StoreCounts(commits + 1, commitTime.plus(took), elections);
+    return new StoreCounts(commits + 1, commitTime.plus(took), elections, Map.of(), 0);
   }
 
   StoreCounts elected() {
-    return new StoreCounts(commits, commitTime, elections + 1);
+    return new StoreCounts(commits, commitTime, elections + 1, Map.of(), 0);
   }
 }

@@ -223,7 +223,7 @@ public final class StoreTransaction extends StateReader implements Transaction {
         || !lastMeta.scope().equals(before.scope())) {
       // Caches the new Meta to save memory. The next object with the same creation time and scope
       // reuses the instance.
-      lastMeta = new Meta(revision, before.createdAt(), now, before.scope());
+      lastMeta = new Meta(revision, before.createdAt(), now, before.scope(), null);
     }
     return lastMeta;
   }
@@ -477,16 +477,7 @@ public final class StoreTransaction extends StateReader implements Transaction {
 
   /** A position within a transaction to which the transaction can be rolled back. */
   public record Savepoint(
-      View state, int journalSize, int requestCount, int payloadBytes, int authorCount) {
-
-    /**
-     * Creates a savepoint for a transaction that has not yet recorded any user or client as the
-     * author of its writes.
-     */
-    public Savepoint(View state, int journalSize, int requestCount, int payloadBytes) {
-      this(state, journalSize, requestCount, payloadBytes, 0);
-    }
-  }
+      View state, int journalSize, int requestCount, int payloadBytes, int authorCount) {}
 
   @Override
   public long revision() {

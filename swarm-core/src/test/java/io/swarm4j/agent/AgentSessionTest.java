@@ -96,7 +96,7 @@ class AgentSessionTest {
     manager.passSeconds(30);
     assertThat(manager.heard)
         .isNotEmpty()
-        .allMatch(new ToManager.Unfit(manager.node, "wedged")::equals);
+        .allMatch(new ToManager.Unfit(manager.node, "wedged", List.of(), List.of(), false)::equals);
 
     manager.runtime.outage = Optional.empty();
     recovery.complete(null);
@@ -172,7 +172,7 @@ class AgentSessionTest {
 
   @Test
   void messagesOfAnEarlierSessionAreIgnored() {
-    manager.tell(new ToNode.Assignments(99, 0, true, List.of(manager.newTask()), List.of()));
+    manager.tell(new ToNode.Assignments(99, 0, true, List.of(manager.newTask()), List.of(), null));
 
     assertThat(manager.runtime.created).isZero();
     assertThat(manager.registrations()).isEqualTo(1);

@@ -10,6 +10,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.testing.Feature;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -223,7 +224,11 @@ class AgentTest {
         assignment.task().withStatus(status).withDesiredState(desired),
         assignment.service(),
         assignment.name(),
-        assignment.files());
+        assignment.files(),
+        List.of(),
+        null,
+        false,
+        null);
   }
 
   @ParameterizedTest

@@ -166,7 +166,13 @@ final class FakeManager implements Managers {
               failover,
               unconfirmed,
               beat.sent(),
-              spread));
+              spread,
+              null,
+              List.of(),
+              false,
+              List.of(),
+              List.of(),
+              List.of()));
     } else if (message instanceof ToManager.Report report && !losesReports) {
       described = report.description() == null ? described : report.description();
       report.tasks().forEach(task -> reported.put(task.task(), task.status()));
@@ -189,11 +195,11 @@ final class FakeManager implements Managers {
   void assign(boolean complete, Assignment... assignments) {
     tell(
         new ToNode.Assignments(
-            session, sequence++, complete, Arrays.asList(assignments), List.of()));
+            session, sequence++, complete, Arrays.asList(assignments), List.of(), null));
   }
 
   void remove(TaskId task) {
-    tell(new ToNode.Assignments(session, sequence++, false, List.of(), List.of(task)));
+    tell(new ToNode.Assignments(session, sequence++, false, List.of(), List.of(task), null));
   }
 
   /** Simulates the loss of one assignment message by skipping its sequence number. */
@@ -216,7 +222,7 @@ final class FakeManager implements Managers {
             .desiredState(TaskState.RUNNING)
             .status(TaskStatus.of(TaskState.ASSIGNED, time.now(), ""))
             .build();
-    return new Assignment(task, spec, "web." + tasks, List.of());
+    return new Assignment(task, spec, "web." + tasks, List.of(), List.of(), null, false, null);
   }
 
   /** Returns a copy of the assignment with the given desired state and the last reported status. */
@@ -227,7 +233,11 @@ final class FakeManager implements Managers {
         status == null ? task : task.withStatus(status),
         assignment.service(),
         assignment.name(),
-        assignment.files());
+        assignment.files(),
+        List.of(),
+        null,
+        false,
+        null);
   }
 
   TaskState state(Assignment assignment) {

@@ -13,6 +13,7 @@ import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -71,7 +72,19 @@ class FencingTest {
 
     manager.tell(
         new ToNode.HeartbeatHeard(
-            1, Duration.ofSeconds(5), 1, manager.failover, Duration.ZERO, first, null));
+            1,
+            Duration.ofSeconds(5),
+            1,
+            manager.failover,
+            Duration.ZERO,
+            first,
+            null,
+            null,
+            List.of(),
+            false,
+            List.of(),
+            List.of(),
+            List.of()));
 
     assertEndsAfter(20);
   }
@@ -129,7 +142,19 @@ class FencingTest {
 
     manager.tell(
         new ToNode.HeartbeatHeard(
-            1, Duration.ofSeconds(5), 1, manager.failover, Duration.ZERO, sent, null));
+            1,
+            Duration.ofSeconds(5),
+            1,
+            manager.failover,
+            Duration.ZERO,
+            sent,
+            null,
+            null,
+            List.of(),
+            false,
+            List.of(),
+            List.of(),
+            List.of()));
 
     assertEndsAfter(20);
   }

@@ -64,7 +64,11 @@ class FinalStatusTest {
             task.task(),
             job ? spec.withMode(new ServiceMode.ReplicatedJob(1, 1)) : spec,
             "app.1",
-            List.of());
+            List.of(),
+            List.of(),
+            null,
+            false,
+            null);
 
     Task ended =
         task.task()

@@ -124,7 +124,7 @@ class DispatcherTest {
 
     ToManager.TaskReport same =
         new ToManager.TaskReport(task.id(), swarm.store.view().task(task.id()).status());
-    node.say(new ToManager.Report(node.session(), 99, List.of(same)));
+    node.say(new ToManager.Report(node.session(), 99, List.of(same), null, List.of()));
     swarm.time.settle();
 
     assertThat(swarm.store.view().revision()).isEqualTo(revision);

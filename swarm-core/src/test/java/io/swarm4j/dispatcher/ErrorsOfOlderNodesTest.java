@@ -71,7 +71,9 @@ class ErrorsOfOlderNodesTest {
     Task task = swarm.assign(node.id);
     TaskStatus status = failed(ERROR, new Reason.StartFailed(ERROR));
 
-    node.say(new ToManager.Report(node.session(), 1, List.of(new TaskReport(task.id(), status))));
+    node.say(
+        new ToManager.Report(
+            node.session(), 1, List.of(new TaskReport(task.id(), status)), null, List.of()));
     swarm.time.settle();
 
     assertThat(swarm.store.view().task(task.id()).status())

@@ -36,19 +36,30 @@ final class FakeNode {
   }
 
   FakeNode register(String address) {
-    say(new ToManager.Register(id, NodeDescription.UNKNOWN.withHostname("n"), address));
+    say(
+        new ToManager.Register(
+            id,
+            NodeDescription.UNKNOWN.withHostname("n"),
+            address,
+            null,
+            List.of(),
+            null,
+            null,
+            null));
     time.settle();
     return this;
   }
 
   void beat() {
-    say(new ToManager.Heartbeat(session()));
+    say(new ToManager.Heartbeat(session(), null, false, null, List.of(), null, List.of(), null));
     time.settle();
   }
 
   void report(Task task, TaskState state) {
     TaskStatus status = TaskStatus.of(state, time.now(), state.text());
-    say(new ToManager.Report(session(), ++reports, List.of(new TaskReport(task.id(), status))));
+    say(
+        new ToManager.Report(
+            session(), ++reports, List.of(new TaskReport(task.id(), status)), null, List.of()));
     time.settle();
   }
 

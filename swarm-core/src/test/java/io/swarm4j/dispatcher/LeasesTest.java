@@ -47,7 +47,9 @@ class LeasesTest {
 
     Process(boolean sole, ToManager.Inventory inventory) {
       peer = swarm.dispatcher.accept(sole ? new SoleProcess(heard::add) : heard::add);
-      say(new ToManager.Register(node, NodeDescription.UNKNOWN, "", inventory));
+      say(
+          new ToManager.Register(
+              node, NodeDescription.UNKNOWN, "", inventory, List.of(), null, null, null));
     }
 
     Process(TaskId... inventory) {
@@ -61,13 +63,15 @@ class LeasesTest {
 
     void report(TaskState state) {
       TaskStatus status = TaskStatus.of(state, swarm.time.now(), "");
-      say(new ToManager.Report(0, ++reports, List.of(new ToManager.TaskReport(task.id(), status))));
+      say(
+          new ToManager.Report(
+              0, ++reports, List.of(new ToManager.TaskReport(task.id(), status)), null, List.of()));
     }
 
     void beatFor(int seconds) {
       for (int i = 0; i < seconds; i++) {
         swarm.passSeconds(1);
-        say(new ToManager.Heartbeat(0));
+        say(new ToManager.Heartbeat(0, null, false, null, List.of(), null, List.of(), null));
       }
     }
 
@@ -313,7 +317,11 @@ class LeasesTest {
     for (int i = 0; i < 6; i++) {
       original.say(
           new ToManager.Unfit(
-              node, "no engine", List.of(new ToManager.TaskReport(task.id(), mayRun))));
+              node,
+              "no engine",
+              List.of(new ToManager.TaskReport(task.id(), mayRun)),
+              List.of(),
+              false));
       swarm.passSeconds(10);
     }
     assertThat(stored().state()).isEqualTo(TaskState.RUNNING);

@@ -64,7 +64,9 @@ class NodeReachTest {
       return null;
     });
     assertThat(node.refusals()).containsExactly("node not registered");
-    node.say(new ToManager.Heartbeat(node.session()));
+    node.say(
+        new ToManager.Heartbeat(
+            node.session(), null, false, null, List.of(), null, List.of(), null));
     swarm.time.settle();
     assertThat(node.refusals()).endsWith("session invalid");
   }
@@ -151,7 +153,9 @@ class NodeReachTest {
   @Test
   void aConnectionThatBreaksWhileItRegistersLeavesNoReadyNode() {
     FakeNode node = swarm.connect(swarm.newNode());
-    node.say(new ToManager.Register(node.id, NodeDescription.UNKNOWN, ""));
+    node.say(
+        new ToManager.Register(
+            node.id, NodeDescription.UNKNOWN, "", null, List.of(), null, null, null));
     node.hangUp();
     swarm.time.settle();
 
@@ -166,7 +170,7 @@ class NodeReachTest {
   void onlyNodeIsNotDownWhileItReportsThatItsRuntimeIsAway() {
     FakeNode node = swarm.connect(swarm.newNode());
     for (int i = 0; i < 60; i++) {
-      node.say(new ToManager.Unfit(node.id, "wedged"));
+      node.say(new ToManager.Unfit(node.id, "wedged", List.of(), List.of(), false));
       swarm.time.advance(Duration.ofSeconds(1));
     }
     assertThat(swarm.state(node.id)).isEqualTo(NodeState.DISCONNECTED);
@@ -179,7 +183,7 @@ class NodeReachTest {
   void statusOfAnUnfitNodeCarriesItsReasonUntilItRegisters() {
     swarm.join();
     FakeNode node = swarm.connect(swarm.newNode());
-    node.say(new ToManager.Unfit(node.id, "wedged"));
+    node.say(new ToManager.Unfit(node.id, "wedged", List.of(), List.of(), false));
     swarm.time.settle();
 
     assertThat(node.refusals()).containsExactly("wedged");
@@ -188,7 +192,7 @@ class NodeReachTest {
     Instant since = status(node.id).since();
     for (int i = 0; i < 30; i++) {
       swarm.time.advance(Duration.ofSeconds(1));
-      node.say(new ToManager.Unfit(node.id, "wedged " + i % 2));
+      node.say(new ToManager.Unfit(node.id, "wedged " + i % 2, List.of(), List.of(), false));
     }
     swarm.time.settle();
 
@@ -196,13 +200,13 @@ class NodeReachTest {
     assertThat(status(node.id).message()).isEqualTo("wedged 1");
     assertThat(status(node.id).since()).isBetween(since, since.plusSeconds(20));
     long revision = swarm.store.view().revision();
-    node.say(new ToManager.Unfit(node.id, "wedged 1"));
+    node.say(new ToManager.Unfit(node.id, "wedged 1", List.of(), List.of(), false));
     swarm.time.settle();
     assertThat(swarm.store.view().revision()).isEqualTo(revision);
 
     swarm.connect(node.id).register();
     assertThat(swarm.state(node.id)).isEqualTo(NodeState.READY);
-    node.say(new ToManager.Unfit(node.id, "late"));
+    node.say(new ToManager.Unfit(node.id, "late", List.of(), List.of(), false));
     swarm.time.settle();
     assertThat(swarm.state(node.id)).isEqualTo(NodeState.READY);
   }
@@ -217,7 +221,7 @@ class NodeReachTest {
             .withStuckRemovals(List.of(stuck))
             .withTrouble("waits for the engine");
 
-    node.say(new ToManager.Report(node.session(), 1, List.of(), news));
+    node.say(new ToManager.Report(node.session(), 1, List.of(), news, List.of()));
     swarm.time.settle();
 
     assertThat(swarm.store.view().node(node.id).description()).isEqualTo(news);
@@ -228,7 +232,7 @@ class NodeReachTest {
     assertThat(swarm.state(node.id)).isEqualTo(NodeState.READY);
     assertThat(node.refusals()).isEmpty();
     long revision = swarm.store.view().revision();
-    node.say(new ToManager.Report(node.session(), 2, List.of(), news));
+    node.say(new ToManager.Report(node.session(), 2, List.of(), news, List.of()));
     swarm.time.settle();
     assertThat(swarm.store.view().revision()).isEqualTo(revision);
   }

@@ -60,8 +60,10 @@ class PausedLeaderTest {
       }
       case RESTART -> {
         NodeDescription notice = RestartNotice.add(NodeDescription.UNKNOWN, wait.length);
-        node.say(new ToManager.Report(node.session(), 1, List.of(), notice));
-        node.say(new ToManager.Heartbeat(node.session(), null, true));
+        node.say(new ToManager.Report(node.session(), 1, List.of(), notice, List.of()));
+        node.say(
+            new ToManager.Heartbeat(
+                node.session(), null, true, null, List.of(), null, List.of(), null));
         swarm.time.settle();
         node.close();
       }

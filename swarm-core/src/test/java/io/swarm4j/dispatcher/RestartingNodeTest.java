@@ -33,8 +33,10 @@ class RestartingNodeTest {
   private void restart(FakeNode node) {
     NodeDescription notice =
         RestartNotice.add(NodeDescription.UNKNOWN.withHostname("n"), Duration.ofMinutes(3));
-    node.say(new ToManager.Report(node.session(), 100, List.of(), notice));
-    node.say(new ToManager.Heartbeat(node.session(), null, true));
+    node.say(new ToManager.Report(node.session(), 100, List.of(), notice, List.of()));
+    node.say(
+        new ToManager.Heartbeat(
+            node.session(), null, true, null, List.of(), null, List.of(), null));
     swarm.time.settle();
     node.close();
   }

@@ -93,7 +93,14 @@ class StorageFencingTest {
         .connect(task.nodeId())
         .say(
             new ToManager.Register(
-                task.nodeId(), description, address, new ToManager.Inventory(List.of(tasks))));
+                task.nodeId(),
+                description,
+                address,
+                new ToManager.Inventory(List.of(tasks)),
+                List.of(),
+                null,
+                null,
+                null));
     swarm.time.settle();
   }
 

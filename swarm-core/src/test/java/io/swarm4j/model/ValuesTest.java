@@ -195,7 +195,8 @@ class ValuesTest {
             .desiredState(TaskState.RUNNING)
             .status(TaskStatus.of(TaskState.NEW, Instant.EPOCH, ""))
             .build();
-    Assignment assignment = new Assignment(task, service, "web.1", List.of(file));
+    Assignment assignment =
+        new Assignment(task, service, "web.1", List.of(file), List.of(), null, false, null);
 
     List<Object> all =
         List.of(
@@ -204,7 +205,7 @@ class ValuesTest {
             config,
             file,
             assignment,
-            new ToNode.Assignments(1, 0, true, List.of(assignment), List.of()),
+            new ToNode.Assignments(1, 0, true, List.of(assignment), List.of(), null),
             new Change(null, secret),
             new LogEntry(1, 1, Instant.EPOCH, List.of(secret, config), List.of()));
     assertThat(all)

@@ -8,6 +8,7 @@ import io.swarm4j.model.DisconnectPolicy.ReplaceAfter;
 import io.swarm4j.model.DisconnectPolicy.Survivor;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.MovePolicy.Allowance;
+import io.swarm4j.model.MovePolicy.LocalData;
 import io.swarm4j.model.MovePolicy.OnDrain;
 import io.swarm4j.model.MovePolicy.OnPlacementChange;
 import io.swarm4j.model.Node.Availability;
@@ -219,7 +220,8 @@ class MovesTest {
     swarm.label(w2, Map.of("zone", "a"));
     ServiceId gradual = create(inZoneA(web(4)));
     MovePolicy forNewTasks =
-        new MovePolicy(Allowance.tasks(1), 0, OnDrain.GRADUAL, OnPlacementChange.NEW_TASKS);
+        new MovePolicy(
+            Allowance.tasks(1), 0, OnDrain.GRADUAL, OnPlacementChange.NEW_TASKS, LocalData.PREFERS);
     ServiceId kept =
         create(
             inZoneA(ServiceSpec.of("kept", "nginx").withReplicas(2))
@@ -305,7 +307,8 @@ class MovesTest {
   }
 
   private static Map<String, String> policy(Allowance missing, OnDrain onDrain) {
-    return new MovePolicy(missing, 0, onDrain, OnPlacementChange.GRADUAL).addedTo(Map.of());
+    return new MovePolicy(missing, 0, onDrain, OnPlacementChange.GRADUAL, LocalData.PREFERS)
+        .addedTo(Map.of());
   }
 
   private ServiceId create(ServiceSpec spec) {

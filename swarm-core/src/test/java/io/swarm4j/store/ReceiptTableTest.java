@@ -20,7 +20,7 @@ class ReceiptTableTest {
 
   private static StoredRecord receipt(String scope, String kind, String name) {
     return StoredRecord.of(scope, kind, name, Payload.of("fingerprint"))
-        .withMeta(new Meta(7, NOW, NOW, scope));
+        .withMeta(new Meta(7, NOW, NOW, scope, null));
   }
 
   static List<StoredRecord> usualReceipts() {

@@ -116,7 +116,7 @@ class LogReadingTest implements NodeStreams, LogReceiver {
     for (String text : texts) {
       written.add(new LogLine(time.now(), LogSink.Stream.STDOUT, text.getBytes(UTF_8)));
     }
-    opened.get(task).out().accept(new FromTask.Lines(written));
+    opened.get(task).out().accept(new FromTask.Lines(written, false));
     time.settle();
   }
 
@@ -213,7 +213,7 @@ class LogReadingTest implements NodeStreams, LogReceiver {
     say(task, lost());
     time.advance(Duration.ofSeconds(30));
 
-    say(task, new FromTask.Lines(List.of(one)));
+    say(task, new FromTask.Lines(List.of(one), false));
     write(task, "two");
 
     assertThat(lines).containsExactly("web.1 one", "web.1 two");

@@ -216,7 +216,7 @@ public final class ScriptedRuntime implements Runtime {
         wasStarted = startFails == null;
         started.add(task);
       }
-      return outcome(startFails, new ContainerStatus(task.toString(), 42, null, List.of(80)));
+      return outcome(startFails, new ContainerStatus(task.toString(), 42, null, List.of(80), null));
     }
 
     @Override

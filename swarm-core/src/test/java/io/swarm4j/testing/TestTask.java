@@ -196,6 +196,16 @@ public final class TestTask {
                     .build())
             .build();
     return new TaskContext(
-        task, service, "test." + slot, env, hostname, List.copyOf(files), names, "127.0.0.1");
+        task,
+        service,
+        "test." + slot,
+        env,
+        hostname,
+        List.copyOf(files),
+        names,
+        "127.0.0.1",
+        null,
+        false,
+        List.of());
   }
 }

@@ -24,15 +24,6 @@ public record RaftTls(
     X509ExtendedTrustManager trust,
     Function<X509Certificate, BooleanSupplier> standing) {
 
-  /**
-   * Creates a configuration that trusts a peer for as long as its connection lasts. After the
-   * peer's certificate has been accepted, there is no further check that the peer is still a
-   * manager.
-   */
-  public RaftTls(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {
-    this(keys, trust, certificate -> () -> true);
-  }
-
   @Override
   public String toString() {
     // The components are omitted, so that a key manager cannot leak keys into logs.

@@ -26,7 +26,7 @@ class BatchTest {
     List<LogEntry> entries =
         List.of(
             new LogEntry(1, 1, Instant.EPOCH, List.of(tx.cluster()), List.of()),
-            new LogEntry(1, 2, Instant.EPOCH, List.of(web), List.of(), List.of(7L)),
+            new LogEntry(1, 2, Instant.EPOCH, List.of(web), List.of(), List.of(7L), List.of()),
             new LogEntry(1, 3, Instant.EPOCH, List.of(), List.of(web.id())));
     byte[] joined = Batch.join(entries.stream().map(Batch::encode).toList());
     assertThat(Batch.split(joined)).isEqualTo(entries);

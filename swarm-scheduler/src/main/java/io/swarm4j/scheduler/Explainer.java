@@ -75,6 +75,6 @@ final class Explainer {
     }
     Reason.NoSuitableNode reason = refusals.reason();
     String text = anywhere ? Refusals.text(reason) : Refusals.bareText(reason);
-    return new Explanation(task.id(), verdicts, text, reason, remedies.smallest());
+    return new Explanation(task.id(), verdicts, text, reason, remedies.smallest(), null);
   }
 }

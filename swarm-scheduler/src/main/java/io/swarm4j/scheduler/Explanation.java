@@ -30,20 +30,6 @@ public record Explanation(
     List<Remedy> remedies,
     @Nullable Account account) {
 
-  /**
-   * Creates an explanation that covers only placement, and has no {@link #account}.
-   *
-   * @since 0.2.0
-   */
-  public Explanation(
-      TaskId task,
-      List<Verdict> verdicts,
-      String summary,
-      Reason.NoSuitableNode reason,
-      List<Remedy> remedies) {
-    this(task, verdicts, summary, reason, remedies, null);
-  }
-
   /** Creates an explanation that has no remedies and no {@link #account}. */
   public Explanation(
       TaskId task, List<Verdict> verdicts, String summary, Reason.NoSuitableNode reason) {

@@ -55,7 +55,7 @@ class HomeGateTest {
   void setUp() {
     setHome(NodeState.UNKNOWN);
     List<Volume.Claim> claims = List.of(new Volume.Claim("db", SLOT, "data", null, ""));
-    tx.put(new Volume(VolumeId.of("data", home), Meta.NEW, "data", home, "w1", claims));
+    tx.put(new Volume(VolumeId.of("data", home), Meta.NEW, "data", home, "w1", claims, false));
   }
 
   private Node setHome(NodeState state) {

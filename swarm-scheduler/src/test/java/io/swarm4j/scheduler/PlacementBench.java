@@ -160,7 +160,8 @@ public final class PlacementBench {
         List.of(),
         List.of(),
         0,
-        1);
+        1,
+        null);
   }
 
   private static ClusterModel model(View view) {

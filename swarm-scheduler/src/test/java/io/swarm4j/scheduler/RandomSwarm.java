@@ -209,7 +209,8 @@ final class RandomSwarm {
         List.of(),
         List.of(),
         0,
-        1);
+        1,
+        null);
   }
 
   List<Task> pending(Service service, int count) {

@@ -209,7 +209,8 @@ final class World implements Control {
         List.of(),
         List.of(),
         0,
-        1);
+        1,
+        null);
   }
 
   void setState(Task task, TaskState state) {

@@ -11,11 +11,6 @@ package io.swarm4j.compose;
  */
 public record ExternalReference(Kind kind, String name, Mark mark, String path) {
 
-  /** Creates a reference whose {@link #path} is unknown and therefore empty. */
-  public ExternalReference(Kind kind, String name, Mark mark) {
-    this(kind, name, mark, "");
-  }
-
   /**
    * The types of external objects. Volumes are not included, because they exist only on nodes and
    * the managers cannot check them.

@@ -184,7 +184,8 @@ class PlacementCasesTest {
         List.of(),
         List.of(),
         0,
-        1);
+        1,
+        null);
   }
 
   private static List<ServiceSpec> built(Map<String, Wanted> services) {

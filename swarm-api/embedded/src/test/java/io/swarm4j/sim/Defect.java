@@ -440,7 +440,8 @@ enum Defect {
     @Override
     ToManager message(ToManager message) {
       return message instanceof ToManager.Register hello
-          ? new ToManager.Register(hello.node(), hello.description(), hello.address())
+          ? new ToManager.Register(
+              hello.node(), hello.description(), hello.address(), null, List.of(), null, null, null)
           : message;
     }
   },
@@ -450,7 +451,7 @@ enum Defect {
     @Override
     ToManager message(ToManager message) {
       return message instanceof ToManager.Unfit unfit
-          ? new ToManager.Unfit(unfit.node(), unfit.why())
+          ? new ToManager.Unfit(unfit.node(), unfit.why(), List.of(), List.of(), false)
           : message;
     }
   },

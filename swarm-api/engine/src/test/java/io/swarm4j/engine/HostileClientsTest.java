@@ -22,7 +22,8 @@ class HostileClientsTest {
   @BeforeAll
   static void start() {
     HttpLimits hasty =
-        new HttpLimits(16 << 10, 4 << 20, Duration.ofMillis(500), Duration.ofMinutes(1), 8192);
+        new HttpLimits(
+            16 << 10, 4 << 20, Duration.ofMillis(500), Duration.ofMinutes(1), 8192, 32 << 20);
     fixture = new ApiFixture("m1", builder -> builder.limits(hasty));
   }
 

@@ -181,7 +181,8 @@ class LaggingFollowerRoutesTest {
                       "data",
                       home.id(),
                       "w1",
-                      List.of())));
+                      List.of(),
+                      false)));
         };
     row("DELETE /volumes/{id}", volume, "data", "");
     query(

@@ -4,6 +4,7 @@ import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Internal;
+import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Payload;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
@@ -92,7 +93,8 @@ public final class AgentFleet implements AutoCloseable {
             token.secret(),
             new Payload(CertificateAuthority.request(pair)),
             "fleet" + number,
-            null);
+            null,
+            Availability.ACTIVE);
     Admission admission =
         client.call(manager, NodeProtocol.JOIN, request, CALL).toCompletableFuture().join();
     return new NodeCredentials(

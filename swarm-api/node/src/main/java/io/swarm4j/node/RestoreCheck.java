@@ -56,7 +56,7 @@ final class RestoreCheck {
     Map<String, Standing> answers = new ConcurrentSkipListMap<>();
     Greeting greeting =
         new Greeting(
-            new Standing(0, members, Phase.EMPTY, "", Activity.STOPPED, false), null, null);
+            new Standing(0, members, Phase.EMPTY, "", Activity.STOPPED, false, "", 0), null, null);
     try (GrpcEventLoops connections =
             new GrpcEventLoops("swarm-" + settings.hostname() + "-restore", settings.time());
         MeetClient client =

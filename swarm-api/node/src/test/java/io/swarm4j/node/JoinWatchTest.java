@@ -46,7 +46,7 @@ class JoinWatchTest {
   }
 
   private static Standing standing(int instance, Phase phase, Activity activity) {
-    return new Standing(instance, MEMBERS, phase, "swarm", activity, false);
+    return new Standing(instance, MEMBERS, phase, "swarm", activity, false, "", 0);
   }
 
   private void respond(int member, Phase phase, Activity activity) {

@@ -48,22 +48,4 @@ public record SwarmProperties(
    */
   @ConstructorBinding
   public SwarmProperties {}
-
-  /**
-   * Creates the properties of a swarm without containers.
-   *
-   * @param name the name of the swarm
-   * @param managers the number of manager nodes
-   * @param workers the number of worker nodes
-   * @param dataDirectory the directory in which the state is stored, or null
-   * @param publishOnLocalhost whether published ports are also opened on 127.0.0.1
-   */
-  public SwarmProperties(
-      String name,
-      int managers,
-      int workers,
-      @Nullable Path dataDirectory,
-      boolean publishOnLocalhost) {
-    this(name, managers, workers, dataDirectory, publishOnLocalhost, false, false);
-  }
 }

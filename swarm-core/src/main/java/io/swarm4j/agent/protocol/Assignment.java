@@ -40,40 +40,4 @@ public record Assignment(
     files = List.copyOf(files);
     networks = networks == null ? List.of() : List.copyOf(networks);
   }
-
-  /** Creates an assignment without conditions on local volumes. */
-  public Assignment(
-      Task task,
-      ServiceSpec service,
-      String name,
-      List<TaskFile> files,
-      List<Network> networks,
-      @Nullable ScopeId scope,
-      boolean checksImage) {
-    this(task, service, name, files, networks, scope, checksImage, null);
-  }
-
-  /** Creates an assignment whose task may run any image that its node has. */
-  public Assignment(
-      Task task,
-      ServiceSpec service,
-      String name,
-      List<TaskFile> files,
-      List<Network> networks,
-      @Nullable ScopeId scope) {
-    this(task, service, name, files, networks, scope, false);
-  }
-
-  /** Creates the assignment of a task in the default scope. */
-  public Assignment(
-      Task task, ServiceSpec service, String name, List<TaskFile> files, List<Network> networks) {
-    this(task, service, name, files, networks, null);
-  }
-
-  /**
-   * Creates the assignment of a task in the default scope, without information about its networks.
-   */
-  public Assignment(Task task, ServiceSpec service, String name, List<TaskFile> files) {
-    this(task, service, name, files, List.of());
-  }
 }

@@ -26,14 +26,6 @@ public sealed interface FromTask {
     public Lines {
       lines = List.copyOf(lines);
     }
-
-    /**
-     * Creates a batch of log lines with {@code afterLoss} set to false, meaning that no lines were
-     * lost before it.
-     */
-    public Lines(List<LogLine> lines) {
-      this(lines, false);
-    }
   }
 
   /** Signals that all log lines that existed when the stream was opened have been sent. */

@@ -53,53 +53,6 @@ public sealed interface ToManager {
     public Register {
       remembered = remembered == null ? List.of() : List.copyOf(remembered);
     }
-
-    /** Creates the registration of a node that has no records of its volumes. */
-    public Register(
-        NodeId node,
-        NodeDescription description,
-        String address,
-        @Nullable Inventory inventory,
-        List<Sample> remembered,
-        @Nullable Instant clock,
-        @Nullable List<Volumes.Held> volumes) {
-      this(node, description, address, inventory, remembered, clock, volumes, null);
-    }
-
-    /** Creates the registration of a node that does not report its volumes. */
-    public Register(
-        NodeId node,
-        NodeDescription description,
-        String address,
-        @Nullable Inventory inventory,
-        List<Sample> remembered,
-        @Nullable Instant clock) {
-      this(node, description, address, inventory, remembered, clock, null);
-    }
-
-    /** Creates a registration without the node's wall-clock time or its volumes. */
-    public Register(
-        NodeId node,
-        NodeDescription description,
-        String address,
-        @Nullable Inventory inventory,
-        List<Sample> remembered) {
-      this(node, description, address, inventory, remembered, null);
-    }
-
-    /** Creates a registration without usage totals or the node's wall-clock time. */
-    public Register(
-        NodeId node, NodeDescription description, String address, @Nullable Inventory inventory) {
-      this(node, description, address, inventory, List.of());
-    }
-
-    /**
-     * Creates a registration without an inventory of tasks, usage totals or the node's wall-clock
-     * time.
-     */
-    public Register(NodeId node, NodeDescription description, String address) {
-      this(node, description, address, null);
-    }
   }
 
   /**
@@ -132,21 +85,6 @@ public sealed interface ToManager {
       usage = usage == null ? List.of() : List.copyOf(usage);
       closing = closing || FormerTexts.isShutdown(why);
     }
-
-    /** Creates the message as nodes before version 0.9.0 send it. */
-    public Unfit(NodeId node, String why, List<TaskReport> ended, List<Sample> usage) {
-      this(node, why, ended, usage, false);
-    }
-
-    /** Creates the message without usage samples. */
-    public Unfit(NodeId node, String why, List<TaskReport> ended) {
-      this(node, why, ended, List.of());
-    }
-
-    /** Creates a report that the node cannot run tasks, without any statuses of stopped tasks. */
-    public Unfit(NodeId node, String why) {
-      this(node, why, List.of());
-    }
   }
 
   /**
@@ -177,44 +115,6 @@ public sealed interface ToManager {
       deleted = deleted == null ? List.of() : List.copyOf(deleted);
       images = images == null ? List.of() : List.copyOf(images);
     }
-
-    /** Creates a heartbeat without the state of the recorded volumes. */
-    public Heartbeat(
-        long session,
-        @Nullable Instant sent,
-        boolean closing,
-        @Nullable Instant clock,
-        List<String> deleted,
-        @Nullable List<Volumes.Held> volumes,
-        List<ImageUse> images) {
-      this(session, sent, closing, clock, deleted, volumes, images, null);
-    }
-
-    /** Creates a heartbeat that reports neither the node's volumes nor its pulled images. */
-    public Heartbeat(
-        long session,
-        @Nullable Instant sent,
-        boolean closing,
-        @Nullable Instant clock,
-        List<String> deleted) {
-      this(session, sent, closing, clock, deleted, null, List.of());
-    }
-
-    /** Creates a heartbeat that confirms no volume deletions. */
-    public Heartbeat(
-        long session, @Nullable Instant sent, boolean closing, @Nullable Instant clock) {
-      this(session, sent, closing, clock, List.of());
-    }
-
-    /** Creates a heartbeat without the node's wall-clock time or volume deletions. */
-    public Heartbeat(long session, @Nullable Instant sent, boolean closing) {
-      this(session, sent, closing, null);
-    }
-
-    /** Creates a heartbeat without timestamps, for a swarm that does not use leases. */
-    public Heartbeat(long session) {
-      this(session, null, false);
-    }
   }
 
   /**
@@ -233,20 +133,6 @@ public sealed interface ToManager {
       implements ToManager {
     public Report {
       usage = usage == null ? List.of() : List.copyOf(usage);
-    }
-
-    /** Creates a report without usage samples. */
-    public Report(
-        long session,
-        long sequence,
-        List<TaskReport> tasks,
-        @Nullable NodeDescription description) {
-      this(session, sequence, tasks, description, List.of());
-    }
-
-    /** Creates a report that contains only task statuses. */
-    public Report(long session, long sequence, List<TaskReport> tasks) {
-      this(session, sequence, tasks, null);
     }
   }
 

@@ -34,14 +34,7 @@ public sealed interface ToNode {
       long term,
       @Nullable Duration failover,
       @Nullable Duration unconfirmed)
-      implements ToNode {
-    /**
-     * Creates the confirmation of a registration for a swarm that has no failover time configured.
-     */
-    public Registered(long session, Duration heartbeat, long term) {
-      this(session, heartbeat, term, null, null);
-    }
-  }
+      implements ToNode {}
 
   /**
    * Rejects a registration, or ends a session that is no longer valid. The node should register
@@ -109,102 +102,6 @@ public sealed interface ToNode {
       abandonedImages = abandonedImages == null ? List.of() : List.copyOf(abandonedImages);
       supersededImages = supersededImages == null ? List.of() : List.copyOf(supersededImages);
     }
-
-    /** Creates a heartbeat acknowledgement that does not report the images of older releases. */
-    public HeartbeatHeard(
-        long session,
-        Duration next,
-        long assignments,
-        @Nullable Duration failover,
-        @Nullable Duration unconfirmed,
-        @Nullable Instant sent,
-        @Nullable Duration spread,
-        @Nullable Instant clock,
-        List<String> deletions,
-        boolean answersImages,
-        List<ImageUse> unneededImages,
-        List<ImageUse> abandonedImages) {
-      this(
-          session,
-          next,
-          assignments,
-          failover,
-          unconfirmed,
-          sent,
-          spread,
-          clock,
-          deletions,
-          answersImages,
-          unneededImages,
-          abandonedImages,
-          List.of());
-    }
-
-    /**
-     * Creates a heartbeat acknowledgement that does not report which pulled images are still
-     * needed.
-     */
-    public HeartbeatHeard(
-        long session,
-        Duration next,
-        long assignments,
-        @Nullable Duration failover,
-        @Nullable Duration unconfirmed,
-        @Nullable Instant sent,
-        @Nullable Duration spread,
-        @Nullable Instant clock,
-        List<String> deletions) {
-      this(
-          session,
-          next,
-          assignments,
-          failover,
-          unconfirmed,
-          sent,
-          spread,
-          clock,
-          deletions,
-          false,
-          List.of(),
-          List.of());
-    }
-
-    /** Creates a heartbeat acknowledgement that does not ask the node to delete any volumes. */
-    public HeartbeatHeard(
-        long session,
-        Duration next,
-        long assignments,
-        @Nullable Duration failover,
-        @Nullable Duration unconfirmed,
-        @Nullable Instant sent,
-        @Nullable Duration spread,
-        @Nullable Instant clock) {
-      this(session, next, assignments, failover, unconfirmed, sent, spread, clock, List.of());
-    }
-
-    /**
-     * Creates a heartbeat acknowledgement that does not carry the swarm's current time, and does
-     * not ask the node to delete any volumes.
-     */
-    public HeartbeatHeard(
-        long session,
-        Duration next,
-        long assignments,
-        @Nullable Duration failover,
-        @Nullable Duration unconfirmed,
-        @Nullable Instant sent,
-        @Nullable Duration spread) {
-      this(session, next, assignments, failover, unconfirmed, sent, spread, null);
-    }
-
-    /**
-     * Creates a heartbeat acknowledgement without lease information. This form is for a swarm whose
-     * spec does not set a failover time, which limits how long the tasks of a lost node take to
-     * restart elsewhere.
-     */
-    public HeartbeatHeard(long session, Duration next, long assignments) {
-      this(session, next, assignments, null, null, null, null);
-    }
   }
 
   /**
@@ -231,17 +128,7 @@ public sealed interface ToNode {
       List<Assignment> updates,
       List<TaskId> removals,
       @SinceLevel(10) @Nullable Payload manifest)
-      implements ToNode {
-    /** Creates the message without records of volumes. */
-    public Assignments(
-        long session,
-        long sequence,
-        boolean complete,
-        List<Assignment> updates,
-        List<TaskId> removals) {
-      this(session, sequence, complete, updates, removals, null);
-    }
-  }
+      implements ToNode {}
 
   /**
    * Carries the manager's message within a stream to one of the node's tasks.

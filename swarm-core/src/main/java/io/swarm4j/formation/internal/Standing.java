@@ -30,17 +30,6 @@ public record Standing(
     group = group == null ? "" : group;
   }
 
-  /** Creates the status of a member whose Raft group is unknown. */
-  public Standing(
-      long instance,
-      MemberList members,
-      Phase phase,
-      String swarm,
-      Activity activity,
-      boolean hasReplacedAsker) {
-    this(instance, members, phase, swarm, activity, hasReplacedAsker, "", 0);
-  }
-
   /** The progress of a member in cluster formation, as recorded on its disk. */
   public enum Phase {
     /** The member's disk holds no state of a swarm. */

@@ -94,6 +94,8 @@ record ServiceUndo(
         service.envKnownFrom(),
         false,
         hold,
-        canarySlots);
+        canarySlots,
+        0,
+        null);
   }
 }

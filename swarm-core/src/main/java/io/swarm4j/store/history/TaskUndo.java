@@ -210,7 +210,7 @@ sealed interface TaskUndo {
       Takeover takeover = task.takeover();
       return new Task(
           id,
-          new Meta(0, createdAt, at, task.scope()),
+          new Meta(0, createdAt, at, task.scope(), null),
           task.serviceId(),
           task.specVersion(),
           slot,
@@ -222,7 +222,7 @@ sealed interface TaskUndo {
               status.message(),
               status.err(),
               status.reason(),
-              exit == null ? null : new ContainerStatus("", 0, exit, List.of())),
+              exit == null ? null : new ContainerStatus("", 0, exit, List.of(), null)),
           List.of(),
           task.assigned(),
           task.iteration(),

@@ -7,6 +7,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -143,7 +144,10 @@ record TaskWas(
                   null,
                   container.exposedPorts(),
                   container.address(),
-                  container.payloads());
+                  container.payloads(),
+                  null,
+                  null,
+                  List.of());
     }
     Reason why = predecessor == null ? reason : new Reason.AwaitingPredecessor(predecessor);
     return new TaskStatus(state, at, message, err, why, container);

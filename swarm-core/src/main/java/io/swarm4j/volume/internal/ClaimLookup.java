@@ -142,7 +142,7 @@ final class ClaimLookup {
     Volume stored = state.volume(id);
     return stored != null
         ? stored
-        : new Volume(id, Meta.NEW.in(scope), name, node.id(), node.hostname(), List.of());
+        : new Volume(id, Meta.NEW.in(scope), name, node.id(), node.hostname(), List.of(), false);
   }
 
   /** Returns a copy with further claims, and without any trace of a move without data. */

@@ -566,7 +566,8 @@ public final class Forwarder implements AutoCloseable {
         Stream.concat(puts.stream(), deletes.stream())
             .map(change -> ForwardedWrites.version(change.before()))
             .toList();
-    return new Write(base.revision(), entry, versions, number);
+    return new Write(
+        base.revision(), entry, versions, number, null, List.of(), List.of(), List.of());
   }
 
   /**

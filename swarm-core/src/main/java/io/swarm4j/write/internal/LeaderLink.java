@@ -42,24 +42,6 @@ public interface LeaderLink {
       List<ValidatedRead> reads,
       List<RecordId> overwrites,
       List<BusyJob> busyJobs) {
-    public Write(
-        long base,
-        LogEntry changes,
-        List<Long> expected,
-        long number,
-        @Nullable List<Premise> premises,
-        List<ValidatedRead> reads) {
-      this(base, changes, expected, number, premises, reads, List.of(), List.of());
-    }
-
-    public Write(
-        long base,
-        LogEntry changes,
-        List<Long> expected,
-        long number,
-        @Nullable List<Premise> premises) {
-      this(base, changes, expected, number, premises, List.of());
-    }
 
     Write reading(List<ValidatedRead> validated) {
       return new Write(base, changes, expected, number, premises, validated, overwrites, busyJobs);
@@ -81,10 +63,6 @@ public interface LeaderLink {
               changes.requests(),
               changes.authors());
       return new Write(base, entry, versions, number, remaining, reads, overwrites, busyJobs);
-    }
-
-    public Write(long base, LogEntry changes, List<Long> expected, long number) {
-      this(base, changes, expected, number, null);
     }
 
     /**

@@ -31,7 +31,7 @@ class SurveyTest {
   }
 
   private Standing member(long instance, Phase phase, String swarm, Activity activity) {
-    return new Standing(instance, members, phase, swarm, activity, false);
+    return new Standing(instance, members, phase, swarm, activity, false, "", 0);
   }
 
   private Survey survey(Standing... heard) {

@@ -91,7 +91,8 @@ class ModelCodecTest {
         List.of(new Attachment(new NetworkId(1, 2), Ip.v4(10, 0, 1, 2), List.of("web"))),
         List.of(new GenericResource.Discrete("gpu", 2), new GenericResource.Named("fpga", "f1")),
         0,
-        17);
+        17,
+        null);
   }
 
   private static Service service() {

@@ -73,6 +73,7 @@ class EpochsTest {
         List.of(),
         List.of(),
         0,
-        service.meta().version());
+        service.meta().version(),
+        null);
   }
 }

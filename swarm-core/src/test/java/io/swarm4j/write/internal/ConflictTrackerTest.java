@@ -45,7 +45,14 @@ class ConflictTrackerTest {
 
   private static Write request(long base, StoreObject put) {
     return new Write(
-        base, new LogEntry(0, base + 1, Instant.EPOCH, List.of(put), List.of()), List.of(0L), 1);
+        base,
+        new LogEntry(0, base + 1, Instant.EPOCH, List.of(put), List.of()),
+        List.of(0L),
+        1,
+        null,
+        List.of(),
+        List.of(),
+        List.of());
   }
 
   private void created(StoreObject object, long revision) {

@@ -100,7 +100,15 @@ class ForwardedChangesTest {
 
   private Write transaction(Consumer<Transaction> work) {
     Write write = request(work);
-    return new Write(write.base(), write.changes(), write.expected(), write.number(), List.of());
+    return new Write(
+        write.base(),
+        write.changes(),
+        write.expected(),
+        write.number(),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of());
   }
 
   private Outcome receive(Write write) {
@@ -276,7 +284,8 @@ class ForwardedChangesTest {
     Secret secret = put(new Secret(ids.secret(), Meta.NEW, SecretSpec.of("key", "x"), 1));
     SecretSpec labelled = new SecretSpec("key", Map.of("a", "b"), secret.spec().data(), false);
     var home = ids.node();
-    Volume volume = new Volume(VolumeId.of("data", home), Meta.NEW, "data", home, "w1", List.of());
+    Volume volume =
+        new Volume(VolumeId.of("data", home), Meta.NEW, "data", home, "w1", List.of(), false);
 
     assertThat(changesASpec(() -> put(secret.withSpec(labelled)))).isTrue();
     assertThat(changesASpec(() -> put(volume))).isFalse();

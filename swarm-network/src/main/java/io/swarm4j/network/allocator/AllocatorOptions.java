@@ -31,7 +31,8 @@ public record AllocatorOptions(
    * seconds.
    */
   public static final AllocatorOptions DEFAULT =
-      new AllocatorOptions(false, false, List.of(), Duration.ofSeconds(2));
+      new AllocatorOptions(
+          false, false, List.of(), Duration.ofSeconds(2), PortAllocator.DYNAMIC_FIRST);
 
   /**
    * Validates the options and copies the list of routes.
@@ -50,23 +51,6 @@ public record AllocatorOptions(
             firstDynamicPort,
             "a port in the dynamic range, 30000 to 32767")
         .orThrow();
-  }
-
-  /**
-   * Creates options under which the search for a free published port starts at 30000, the first
-   * port of the dynamic range.
-   */
-  public AllocatorOptions(
-      boolean addressForEveryTask,
-      boolean addressForEveryNode,
-      List<Subnet> foreignRoutes,
-      Duration coolDown) {
-    this(
-        addressForEveryTask,
-        addressForEveryNode,
-        foreignRoutes,
-        coolDown,
-        PortAllocator.DYNAMIC_FIRST);
   }
 
   /**

@@ -185,7 +185,9 @@ final class NetworkAllocations {
     if (shortage != null) {
       return shortage;
     }
-    tx.put(new Network(ingress.id(), ingress.meta(), ingress.spec().withPools(free), List.of(), 0));
+    tx.put(
+        new Network(
+            ingress.id(), ingress.meta(), ingress.spec().withPools(free), List.of(), 0, false));
     return open(tx, ingress.id());
   }
 

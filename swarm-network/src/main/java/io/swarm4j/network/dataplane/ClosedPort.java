@@ -14,10 +14,4 @@ import java.net.InetSocketAddress;
  * @since 0.2.0
  */
 public record ClosedPort(
-    String service, String node, InetSocketAddress address, String cause, String scope) {
-
-  /** Creates an instance for a service of the default scope. */
-  public ClosedPort(String service, String node, InetSocketAddress address, String cause) {
-    this(service, node, address, cause, "");
-  }
-}
+    String service, String node, InetSocketAddress address, String cause, String scope) {}

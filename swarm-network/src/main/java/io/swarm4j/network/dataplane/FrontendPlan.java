@@ -559,7 +559,7 @@ public final class FrontendPlan {
   private static ClosedPort closed(
       @Nullable Service service, String node, InetSocketAddress address, String cause) {
     return service == null
-        ? new ClosedPort("", node, address, cause)
+        ? new ClosedPort("", node, address, cause, "")
         : new ClosedPort(service.name(), node, address, cause, service.scope());
   }
 

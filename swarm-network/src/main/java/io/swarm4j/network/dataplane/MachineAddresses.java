@@ -20,11 +20,6 @@ import org.jspecify.annotations.Nullable;
 public record MachineAddresses(
     boolean localhost, Predicate<Ip> held, @Nullable PortMap ports, Neighbours neighbours) {
 
-  /** Creates an instance for a swarm that runs entirely on this machine. */
-  public MachineAddresses(boolean localhost, Predicate<Ip> held, @Nullable PortMap ports) {
-    this(localhost, held, ports, Neighbours.NONE);
-  }
-
   /** Returns whether a socket can be bound to an address that the swarm has allocated. */
   boolean canListenOn(Ip address) {
     return ports == null && held.test(address);

@@ -83,7 +83,8 @@ final class Renumbering {
             .pools(network.spec().pools().stream().map(this::moved).toList())
             .build(),
         network.pools().stream().map(this::moved).toList(),
-        network.vni());
+        network.vni(),
+        false);
   }
 
   private IpPool moved(IpPool pool) {

@@ -71,13 +71,6 @@ public record ServiceFrontend(
    */
   public record Backend(TaskId task, Ip address, int port, NodeId node, int weight) {
 
-    /**
-     * Creates a backend without a weight, which gets the same share of connections as the others.
-     */
-    public Backend(TaskId task, Ip address, int port, NodeId node) {
-      this(task, address, port, node, 0);
-    }
-
     @Override
     public boolean equals(@Nullable Object other) {
       return this == other

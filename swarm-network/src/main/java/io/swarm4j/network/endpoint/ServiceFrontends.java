@@ -277,6 +277,6 @@ final class ServiceFrontends {
     if (node == null) {
       throw new AssertionError("task " + task.id() + " serves traffic but has no node");
     }
-    return new Backend(task.id(), address, port, node);
+    return new Backend(task.id(), address, port, node, 0);
   }
 }

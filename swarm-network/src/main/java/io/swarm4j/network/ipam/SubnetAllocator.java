@@ -85,11 +85,6 @@ public final class SubnetAllocator {
    */
   public record Clash(Subnet wanted, Subnet present, @Nullable NetworkId network, String node) {
 
-    /** Creates an overlap that is not attributed to a node. */
-    public Clash(Subnet wanted, Subnet present, @Nullable NetworkId network) {
-      this(wanted, present, network, "");
-    }
-
     /**
      * Returns a message that describes the overlap.
      *
@@ -127,7 +122,7 @@ public final class SubnetAllocator {
         return null;
       }
       if (!other.network.equals(self)) {
-        return new Clash(subnet, other.subnet, other.network);
+        return new Clash(subnet, other.subnet, other.network, "");
       }
       at = taken.higherEntry(at.getKey());
     }

@@ -4,7 +4,6 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.PortSpec.PublishMode;
-import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
@@ -42,11 +41,6 @@ public final class PortConflicts {
    * @param scope the scope of the requesting service
    */
   public record Conflict(int index, PortSpec port, Service holder, PublishMode mode, String scope) {
-
-    /** Creates a conflict for a requesting service in the default scope. */
-    public Conflict(int index, PortSpec port, Service holder, PublishMode mode) {
-      this(index, port, holder, mode, Scope.DEFAULT);
-    }
 
     /**
      * Returns the error message for this conflict. It has Docker's wording, unless that would

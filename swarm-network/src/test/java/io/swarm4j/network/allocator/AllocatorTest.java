@@ -394,7 +394,7 @@ class AllocatorTest {
       Network now = tx.network(network.id());
       NetworkSpec wider =
           now.spec().withPools(List.of(IpPool.of("10.0.9.0/30"), IpPool.of("10.0.10.0/24")));
-      return tx.put(new Network(now.id(), now.meta(), wider, now.pools(), now.vni()));
+      return tx.put(new Network(now.id(), now.meta(), wider, now.pools(), now.vni(), false));
     });
     assertThat(addresses(swarm.now(waiting))).containsExactly("10.0.10.2");
   }

@@ -106,7 +106,7 @@ class EndpointTableTest {
                       status.message(),
                       "",
                       null,
-                      new ContainerStatus("c1", 1, null, List.of(9000)))));
+                      new ContainerStatus("c1", 1, null, List.of(9000), null))));
     });
 
     assertThat(frontends(Kind.VIRTUAL))
@@ -133,7 +133,7 @@ class EndpointTableTest {
           assertThat(frontend.backends())
               .containsExactly(
                   new Backend(
-                      task.id(), task.attachments().get(0).address(), 80, new NodeId(0, 1)));
+                      task.id(), task.attachments().get(0).address(), 80, new NodeId(0, 1), 0));
         });
     assertThat(frontends(Kind.PUBLISHED)).isEmpty();
   }

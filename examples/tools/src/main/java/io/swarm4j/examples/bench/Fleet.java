@@ -8,6 +8,7 @@ import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.SwarmException;
@@ -124,7 +125,12 @@ final class Fleet implements AutoCloseable {
     String name = "fleet" + number;
     KeyPair key = CertificateAuthority.newKey();
     JoinRequest request =
-        new JoinRequest(token.secret(), new Payload(CertificateAuthority.request(key)), name, null);
+        new JoinRequest(
+            token.secret(),
+            new Payload(CertificateAuthority.request(key)),
+            name,
+            null,
+            Availability.ACTIVE);
     return request(client, HostPort.parse(leader), request, JOIN_ATTEMPTS)
         .thenApply(
             admission -> agent(key, admission, name, Ip.v4(127, 1, 0, 1).plus(number).toString()))

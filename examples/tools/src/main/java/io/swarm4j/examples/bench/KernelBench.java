@@ -240,16 +240,23 @@ final class KernelBench implements AutoCloseable {
 
   private void requests(int samples) {
     Overlay near =
-        new Overlay(VNI, SUBNET, Ip.parse("10.0.9.101"), List.of(new Remote(FAR, host(2))));
+        new Overlay(
+            VNI, SUBNET, Ip.parse("10.0.9.101"), null, List.of(new Remote(FAR, host(2))), false);
     Overlay far =
         new Overlay(
             VNI,
             SUBNET,
             Ip.parse("10.0.9.102"),
-            List.of(new Remote(CLIENT, host(1)), new Remote(NEAR, host(1))));
+            null,
+            List.of(new Remote(CLIENT, host(1)), new Remote(NEAR, host(1))),
+            false);
     LocalTask client =
         new LocalTask(
-            "client", namespace("client"), List.of(new VirtualService(VIP, List.of(NEAR))));
+            "client",
+            namespace("client"),
+            List.of(new VirtualService(VIP, List.of(NEAR))),
+            null,
+            null);
     add("client");
     apply(
         0, new KernelConfig(1_000_000, List.of(near), List.of(), Set.of(CLIENT, NEAR), List.of()));

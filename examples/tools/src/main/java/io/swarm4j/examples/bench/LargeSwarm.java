@@ -98,7 +98,8 @@ final class LargeSwarm {
         new NodeStatus(NodeState.READY, "", address.toString(), Instant.EPOCH),
         NodeRole.WORKER,
         null,
-        List.of(attachment));
+        List.of(attachment),
+        null);
   }
 
   private Task task(Service service, int slot, Attachment attachment) {

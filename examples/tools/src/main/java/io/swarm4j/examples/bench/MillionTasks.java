@@ -62,7 +62,7 @@ final class MillionTasks {
             "started",
             "",
             null,
-            new ContainerStatus("c" + slot, 0, null, List.of()));
+            new ContainerStatus("c" + slot, 0, null, List.of(), null));
     return new Task(
         ids.task(),
         Meta.NEW,
@@ -75,6 +75,7 @@ final class MillionTasks {
         List.of(),
         List.of(),
         0,
-        1);
+        1,
+        null);
   }
 }

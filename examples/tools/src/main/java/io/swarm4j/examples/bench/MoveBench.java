@@ -4,6 +4,7 @@ import io.swarm4j.Swarm;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.MovePolicy.Allowance;
+import io.swarm4j.model.MovePolicy.LocalData;
 import io.swarm4j.model.MovePolicy.OnDrain;
 import io.swarm4j.model.MovePolicy.OnPlacementChange;
 import io.swarm4j.model.Node;
@@ -112,7 +113,8 @@ final class MoveBench {
                 List.of(),
                 List.of(),
                 0,
-                1));
+                1,
+                null));
       }
     }
     return objects;
@@ -143,7 +145,12 @@ final class MoveBench {
       swarm.nodes().availability("m1", Availability.DRAIN);
       setHalf(swarm, nodes, Availability.PAUSE);
       MovePolicy all =
-          new MovePolicy(Allowance.percent(100), 0, OnDrain.GRADUAL, OnPlacementChange.GRADUAL);
+          new MovePolicy(
+              Allowance.percent(100),
+              0,
+              OnDrain.GRADUAL,
+              OnPlacementChange.GRADUAL,
+              LocalData.PREFERS);
       for (int s = 0; s < SERVICES; s++) {
         ServiceSpec spec = ServiceSpec.of("service" + s, "sim").withReplicas(tasks / SERVICES);
         swarm.services().create(spec.withLabels(all.addedTo(Map.of())));

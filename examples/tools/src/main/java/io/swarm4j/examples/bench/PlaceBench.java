@@ -167,7 +167,8 @@ final class PlaceBench {
                 List.of(),
                 List.of(),
                 0,
-                1);
+                1,
+                null);
         objects.add(task);
         pending.add(task);
       }

@@ -83,7 +83,9 @@ final class PreviousRun implements AutoCloseable {
             lost.err(),
             lost.reason(),
             lost.container(),
-            lost.health()));
+            lost.health(),
+            Set.of(),
+            null));
   }
 
   @Override

@@ -203,11 +203,11 @@ final class Outages {
 
     private Container.Exit explain(Container.Exit real) {
       if (evicted) {
-        return new Container.Exit(real.code(), false, "", TaskEnds.OUTAGE);
+        return new Container.Exit(real.code(), false, "", TaskEnds.OUTAGE, null);
       }
       Reason reason = killedAs;
       return reason != null && real.code() != 0
-          ? new Container.Exit(real.code(), false, real.message(), reason)
+          ? new Container.Exit(real.code(), false, real.message(), reason, null)
           : real;
     }
 

@@ -184,7 +184,8 @@ public final class CallQueue implements Reconciler {
             null,
             JobRun.State.RUNNING,
             "running",
-            parameters);
+            parameters,
+            false);
     return new Change(job, job.withJob(status.adding(run)));
   }
 

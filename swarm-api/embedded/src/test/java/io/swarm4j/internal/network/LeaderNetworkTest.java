@@ -39,7 +39,7 @@ class LeaderNetworkTest {
                 state.feed(),
                 "m1",
                 time,
-                new MachineAddresses(false, address -> true, null),
+                new MachineAddresses(false, address -> true, null, Neighbours.NONE),
                 new Discovery(state::view, address -> true))) {
       assertThat(diagnosis(plane)).extracting(Diagnosis::place).containsExactly("m1");
     }

@@ -124,7 +124,15 @@ class ForwardedWritesTest {
   private Write transactionOn(View base, Consumer<Transaction> work, Premise.Key... reads) {
     Write write = requestOn(base, work);
     List<Premise> premises = Stream.of(reads).map(key -> key.asIn(base)).toList();
-    return new Write(write.base(), write.changes(), write.expected(), write.number(), premises);
+    return new Write(
+        write.base(),
+        write.changes(),
+        write.expected(),
+        write.number(),
+        premises,
+        List.of(),
+        List.of(),
+        List.of());
   }
 
   @Test
@@ -287,7 +295,16 @@ class ForwardedWritesTest {
     write(tx -> tx.delete(Objects.requireNonNull(tx.secretNamed("key")).id()));
 
     assertThat(isCommitted(request)).as("the first answer").isTrue();
-    Write forgotten = new Write(request.base(), request.changes(), request.expected(), ++requests);
+    Write forgotten =
+        new Write(
+            request.base(),
+            request.changes(),
+            request.expected(),
+            ++requests,
+            null,
+            List.of(),
+            List.of(),
+            List.of());
     assertThat(isCommitted(forgotten)).isFalse();
 
     assertThat(view().secrets()).isEmpty();

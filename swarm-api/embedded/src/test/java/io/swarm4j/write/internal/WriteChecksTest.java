@@ -167,7 +167,9 @@ class WriteChecksTest {
             plain.expected(),
             plain.number(),
             List.of(absent),
-            plain.reads()));
+            plain.reads(),
+            List.of(),
+            List.of()));
     return leader.value("order") != null;
   }
 

@@ -35,10 +35,4 @@ public record HttpLimits(
           Duration.ofMinutes(10),
           8192,
           HeapShare.of(16, 8 << 20, 32 << 20));
-
-  /** Creates limits in which {@link #heldBytes} is eight times {@code bodyBytes}. */
-  public HttpLimits(
-      int headerBytes, int bodyBytes, Duration requestTime, Duration idleTime, int connections) {
-    this(headerBytes, bodyBytes, requestTime, idleTime, connections, 8L * bodyBytes);
-  }
 }

@@ -19,7 +19,8 @@ class TaskAttachmentTest {
           Meta.NEW,
           NetworkSpec.overlay("dual"),
           List.of(IpPool.of("10.0.9.0/24"), IpPool.of("fd00:9::/64")),
-          4097);
+          4097,
+          false);
 
   @Test
   void anAddressHasThePrefixOfThePoolThatItIsOf() {

@@ -6,6 +6,7 @@ import io.swarm4j.internal.api.ClusterApi;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
@@ -97,7 +98,17 @@ public record Bootstrap(NodeSettings settings, Authority authority, NodeCredenti
     warnAboutUnusedPools(plan);
     String address = plan.isLeased() ? plan.nodeAddress(1) : "";
     Cluster cluster =
-        new Cluster(identity.cluster(), Meta.NEW, settings.cluster(), authority, null);
+        new Cluster(
+            identity.cluster(),
+            Meta.NEW,
+            settings.cluster(),
+            authority,
+            null,
+            null,
+            List.of(),
+            FeatureLevel.LATEST,
+            null,
+            null);
     host.join(
         host.state()
             .submit(

@@ -144,7 +144,13 @@ final class OwnTasks implements AgentListener, AutoCloseable {
           null,
           null,
           null,
-          List.of());
+          List.of(),
+          0,
+          false,
+          null,
+          List.of(),
+          0,
+          null);
     } else if (known.specAt(task.specVersion()) != null) {
       return known;
     }

@@ -448,7 +448,7 @@ final class ProgramTask implements TaskExtension {
             : known;
     String text = difference + (cause.isEmpty() ? "" : cause + "; ") + redact(lines);
     return exit.code() == 0
-        ? new Exit(0, false, text, new Reason.StartFailed(cause))
+        ? new Exit(0, false, text, new Reason.StartFailed(cause), null)
         : new Exit(exit.code(), false, text);
   }
 

@@ -55,51 +55,6 @@ public record KernelConfig(
     called = Set.copyOf(called);
   }
 
-  /**
-   * Creates a configuration without isolation rules. It is for a node that runs no tasks of
-   * tenants.
-   */
-  public KernelConfig(
-      long revision,
-      List<Overlay> overlays,
-      List<PublishedPort> published,
-      Set<Ip> tasksHere,
-      List<LocalTask> tasks,
-      List<OverlayKey> keys,
-      int port,
-      Set<Target> called) {
-    this(revision, overlays, published, tasksHere, tasks, keys, port, called, Isolation.NONE);
-  }
-
-  /**
-   * Creates a configuration that isolates no tenants, and that lists no container ports for
-   * programs of the host to connect to.
-   */
-  public KernelConfig(
-      long revision,
-      List<Overlay> overlays,
-      List<PublishedPort> published,
-      Set<Ip> tasksHere,
-      List<LocalTask> tasks,
-      List<OverlayKey> keys,
-      int port) {
-    this(revision, overlays, published, tasksHere, tasks, keys, port, Set.of());
-  }
-
-  /**
-   * Creates a configuration that does not specify a VXLAN port. The kernel data plane then uses the
-   * port that was set on its builder.
-   */
-  public KernelConfig(
-      long revision,
-      List<Overlay> overlays,
-      List<PublishedPort> published,
-      Set<Ip> tasksHere,
-      List<LocalTask> tasks,
-      List<OverlayKey> keys) {
-    this(revision, overlays, published, tasksHere, tasks, keys, 0);
-  }
-
   /** Creates a configuration without encryption keys. */
   public KernelConfig(
       long revision,
@@ -107,7 +62,7 @@ public record KernelConfig(
       List<PublishedPort> published,
       Set<Ip> tasksHere,
       List<LocalTask> tasks) {
-    this(revision, overlays, published, tasksHere, tasks, List.of());
+    this(revision, overlays, published, tasksHere, tasks, List.of(), 0, Set.of(), Isolation.NONE);
   }
 
   /**
@@ -246,11 +201,6 @@ public record KernelConfig(
       this(vni, subnet, address, ipv6, remotes, encrypted, false, 0);
     }
 
-    /** Creates an unencrypted overlay network that has only IPv4 addresses. */
-    public Overlay(int vni, Subnet subnet, Ip address, List<Remote> remotes) {
-      this(vni, subnet, address, null, remotes, false);
-    }
-
     /** Returns whether the address is this node's IPv4 or IPv6 address on the network. */
     boolean isAt(Ip own) {
       return own.equals(address) || (ipv6 != null && own.equals(ipv6.address()));
@@ -351,26 +301,6 @@ public record KernelConfig(
     /** Creates an instance with an immutable copy of the list. */
     public LocalTask {
       services = List.copyOf(services);
-    }
-
-    /**
-     * Creates a task that already sends its DNS queries to this node, so that no NAT rule has to
-     * redirect them.
-     */
-    public LocalTask(
-        String id,
-        NetworkNamespace namespace,
-        List<VirtualService> services,
-        @Nullable Ip gateway) {
-      this(id, namespace, services, gateway, null);
-    }
-
-    /**
-     * Creates the network configuration of a local task whose default route is left unchanged and
-     * whose DNS queries need no redirection.
-     */
-    public LocalTask(String id, NetworkNamespace namespace, List<VirtualService> services) {
-      this(id, namespace, services, null);
     }
 
     /** Returns whether any service on the task's networks has an IPv6 virtual address. */

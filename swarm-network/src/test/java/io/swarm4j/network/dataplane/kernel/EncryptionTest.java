@@ -6,6 +6,7 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.OverlayKey;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Subnet;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Isolation;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Remote;
 import io.swarm4j.network.dataplane.kernel.NatTable.Family;
@@ -51,7 +52,8 @@ class EncryptionTest {
     Overlay overlay =
         new Overlay(
             4097, Subnet.parse("10.0.9.0/24"), Ip.parse("10.0.9.101"), null, remotes, encrypted);
-    return new KernelConfig(1, List.of(overlay), List.of(), Set.of(), List.of(), keys);
+    return new KernelConfig(
+        1, List.of(overlay), List.of(), Set.of(), List.of(), keys, 0, Set.of(), Isolation.NONE);
   }
 
   private static Encryption at(Ip node, KernelConfig config) {

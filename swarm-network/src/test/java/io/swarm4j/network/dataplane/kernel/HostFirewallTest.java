@@ -46,7 +46,8 @@ class HostFirewallTest {
         KernelPlane.builder(Hosts.address(1), new RealTime().newLoop("kernel"))
             .namespace(hosts.namespace("h1"))
             .build();
-    Overlay overlay = new Overlay(4097, Subnet.parse("10.0.9.0/24"), BRIDGE, List.of());
+    Overlay overlay =
+        new Overlay(4097, Subnet.parse("10.0.9.0/24"), BRIDGE, null, List.of(), false);
     List<PublishedPort> ports =
         List.of(
             new PublishedPort(null, Protocol.TCP, 8080, List.of(new Target(TASK, 80))),

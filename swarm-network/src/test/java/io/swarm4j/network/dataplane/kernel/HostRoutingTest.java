@@ -6,6 +6,7 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.PortSpec.Protocol;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Isolation;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.LocalTask;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
@@ -86,7 +87,7 @@ class HostRoutingTest {
 
   private void apply(Set<Target> called) {
     List<VirtualService> services = List.of(new VirtualService(VIP, List.of(B)));
-    apply(List.of(new LocalTask("a", hosts.namespace("a"), services)), called);
+    apply(List.of(new LocalTask("a", hosts.namespace("a"), services, null, null)), called);
   }
 
   private void apply(List<LocalTask> tasks, Set<Target> called) {
@@ -104,7 +105,15 @@ class HostRoutingTest {
             .get(0)
             .apply(
                 new KernelConfig(
-                    revision, List.of(first), ports, Set.of(A), tasks, List.of(), 0, called)));
+                    revision,
+                    List.of(first),
+                    ports,
+                    Set.of(A),
+                    tasks,
+                    List.of(),
+                    0,
+                    called,
+                    Isolation.NONE)));
     join(
         planes
             .get(1)
@@ -113,7 +122,7 @@ class HostRoutingTest {
 
   private static Overlay overlay(Ip own, Ip peer, Ip task, Ip gateway) {
     return new Overlay(
-        4097, SUBNET, own, List.of(new Remote(task, peer), new Remote(gateway, peer)));
+        4097, SUBNET, own, null, List.of(new Remote(task, peer), new Remote(gateway, peer)), false);
   }
 
   private static <T> T join(CompletionStage<T> work) {

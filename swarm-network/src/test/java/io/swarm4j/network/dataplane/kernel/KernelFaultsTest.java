@@ -133,7 +133,9 @@ class KernelFaultsTest {
         new LocalTask(
             "ending",
             new NetworkNamespace(namespace.toString()),
-            List.of(new VirtualService(served, List.of(Ip.parse("10.0.9.3")))));
+            List.of(new VirtualService(served, List.of(Ip.parse("10.0.9.3")))),
+            null,
+            null);
     plane.apply(config(1).withTasks(List.of(task)));
     assertThat(places(plane)).contains("nftables of task ending, vip " + served);
 
@@ -147,7 +149,7 @@ class KernelFaultsTest {
     Path link = folder.resolve("net");
     Files.createSymbolicLink(link, Path.of("net:[1]"));
     NetworkNamespace namespace = new NetworkNamespace(link.toString(), "net:[1]");
-    LocalTask task = new LocalTask("ended", namespace, List.of());
+    LocalTask task = new LocalTask("ended", namespace, List.of(), null, null);
     Script present = new Script(0);
     plane(present).apply(config(1).withTasks(List.of(task)));
     time.settle();

@@ -165,7 +165,7 @@ class KernelIsolationTest {
     Map<NetworkNamespace, Ip> links = new HashMap<>();
     for (Member task : running) {
       if (task.host() == host && task.network() != INGRESS) {
-        tasks.add(new LocalTask(task.name(), hosts.namespace(task.name()), List.of()));
+        tasks.add(new LocalTask(task.name(), hosts.namespace(task.name()), List.of(), null, null));
         links.put(hosts.namespace(task.name()), task.onIngress());
       }
     }

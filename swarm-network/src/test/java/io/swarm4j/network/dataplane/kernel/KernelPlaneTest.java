@@ -7,6 +7,7 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.PortSpec.Protocol;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Isolation;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.LocalTask;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
@@ -94,8 +95,8 @@ class KernelPlaneTest {
   private KernelConfig config(long revision, int host, List<Ip> serving) {
     Overlay overlay =
         host == 0
-            ? new Overlay(VNI, SUBNET, NODE1, remotes(2, B, NODE2))
-            : new Overlay(VNI, SUBNET, NODE2, remotes(1, A, NODE1));
+            ? new Overlay(VNI, SUBNET, NODE1, null, remotes(2, B, NODE2), false)
+            : new Overlay(VNI, SUBNET, NODE2, null, remotes(1, A, NODE1), false);
     List<Target> targets = serving.stream().map(ip -> new Target(ip, 80)).toList();
     Ip own = host == 0 ? A : B;
     List<LocalTask> tasks =
@@ -105,7 +106,9 @@ class KernelPlaneTest {
                 new LocalTask(
                     own.toString(),
                     hosts.namespace(host == 0 ? "a" : "b"),
-                    List.of(new VirtualService(VIP, serving))));
+                    List.of(new VirtualService(VIP, serving)),
+                    null,
+                    null));
     return new KernelConfig(
         revision,
         List.of(overlay),
@@ -146,7 +149,9 @@ class KernelPlaneTest {
               usual.tasksHere(),
               usual.tasks(),
               List.of(),
-              5789));
+              5789,
+              Set.of(),
+              Isolation.NONE));
     }
 
     assertThat(
@@ -201,7 +206,9 @@ class KernelPlaneTest {
                         hosts.namespace("a"),
                         List.of(
                             new VirtualService(VIP, List.of(A, B)),
-                            new VirtualService(other, List.of(A, B)))))));
+                            new VirtualService(other, List.of(A, B))),
+                        null,
+                        null))));
 
     Map<Object, Set<String>> answers = new HashMap<>();
     for (int round = 0; round < 2; round++) {
@@ -237,7 +244,9 @@ class KernelPlaneTest {
                     new LocalTask(
                         A.toString(),
                         hosts.namespace("a"),
-                        List.of(new VirtualService(VIP, List.of(A, B), weights))))));
+                        List.of(new VirtualService(VIP, List.of(A, B), weights)),
+                        null,
+                        null))));
 
     // Round robin would send the first 50 requests to one task. A random choice sends all 40 to one
     // task once in 2^39 runs.
@@ -322,14 +331,15 @@ class KernelPlaneTest {
                 VNI, SUBNET, overlay.address(), host == 0 ? NODE1_6 : NODE2_6, remotes, false)),
         v4.published(),
         v4.tasksHere(),
-        List.of(new LocalTask(task.id(), task.namespace(), services)));
+        List.of(new LocalTask(task.id(), task.namespace(), services, null, null)));
   }
 
   @Test
   void anOverlayIsReachedNeitherFromAnotherNorByARouteToIt() throws Exception {
     KernelConfig one = config(2, 0, List.of(A));
     Ip gateway = Ip.parse("10.0.8.101");
-    Overlay other = new Overlay(VNI + 1, Subnet.parse("10.0.8.0/24"), gateway, List.of());
+    Overlay other =
+        new Overlay(VNI + 1, Subnet.parse("10.0.8.0/24"), gateway, null, List.of(), false);
     List<Overlay> both = List.of(one.overlays().get(0), other);
     apply(0, new KernelConfig(2, both, one.published(), one.tasksHere(), one.tasks()));
     hosts.task("c", "h1", other.bridge(), Ip.parse("10.0.8.3"), gateway);
@@ -489,7 +499,7 @@ class KernelPlaneTest {
   @Tag("engines")
   void aNodeIsReachedByAnAddressThatAnotherNodeHadAMomentAgo() throws Exception {
     assertThat(hosts.get("h2", A, 80)).isEqualTo("a");
-    Overlay taken = new Overlay(VNI, SUBNET, NODE2, remotes(2, B));
+    Overlay taken = new Overlay(VNI, SUBNET, NODE2, null, remotes(2, B), false);
 
     apply(0, new KernelConfig(2, List.of(taken), List.of(), Set.of(A), List.of()));
 
@@ -683,7 +693,7 @@ class KernelPlaneTest {
   void aTaskThatIsGoneDoesNotStopTheRest() throws Exception {
     serve(2, A, B);
     KernelConfig next = config(3, 0, List.of(B));
-    LocalTask gone = new LocalTask("gone", hosts.namespace("gone"), List.of());
+    LocalTask gone = new LocalTask("gone", hosts.namespace("gone"), List.of(), null, null);
     apply(
         0,
         new KernelConfig(

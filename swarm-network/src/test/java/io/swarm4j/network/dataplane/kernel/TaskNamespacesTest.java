@@ -45,7 +45,8 @@ class TaskNamespacesTest {
     VirtualService service =
         new VirtualService(Ip.v4(10, 0, 0, 2), List.of(Ip.v4(10, 0, 1, number)));
     LocalTask task =
-        new LocalTask("task", new NetworkNamespace(namespace.toString()), List.of(service));
+        new LocalTask(
+            "task", new NetworkNamespace(namespace.toString()), List.of(service), null, null);
     return new KernelConfig(number, List.of(), List.of(), Set.of(), List.of(task));
   }
 

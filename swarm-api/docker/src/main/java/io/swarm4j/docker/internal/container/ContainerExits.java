@@ -60,7 +60,7 @@ record ContainerExits(ContainerTools tools) {
     }
     String message = with(error, foreign.get());
     return exitedImmediately(state) && (isRefusal(error) || isRefusal(logTail(found.getId())))
-        ? new Exit(code, false, message, foreign.get())
+        ? new Exit(code, false, message, foreign.get(), null)
         : new Exit(code, false, message);
   }
 

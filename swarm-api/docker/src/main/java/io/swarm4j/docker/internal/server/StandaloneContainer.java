@@ -134,7 +134,7 @@ final class StandaloneContainer implements Container {
   public CompletionStage<ContainerStatus> start() {
     tools.loop().schedule(TIMEOUT, () -> tools.work().execute(this::endIfAbsent));
     return CompletableFuture.completedFuture(
-        new ContainerStatus(task.toString(), 0, null, List.of()));
+        new ContainerStatus(task.toString(), 0, null, List.of(), null));
   }
 
   @Override

@@ -57,7 +57,17 @@ final class ImageNode implements ImageCollector.Disk {
   String run(ScopeId scope, ServiceSpec spec) {
     TaskContext task =
         new TaskContext(
-            null, spec, "web.1", Map.of(), "web", List.of(), null, "", scope, scope != null);
+            null,
+            spec,
+            "web.1",
+            Map.of(),
+            "web",
+            List.of(),
+            null,
+            "",
+            scope,
+            scope != null,
+            List.of());
     try {
       return images.ensure(task, progress -> {}, cancel -> {}).getId();
     } catch (InterruptedException stop) {

@@ -92,7 +92,8 @@ class AwaitedTasksTest {
         new NodeStatus(state, "", "", Instant.EPOCH),
         NodeRole.WORKER,
         null,
-        List.of(new Attachment(BACK, Ip.v4(10, 0, 1, (int) id.lo()), List.of())));
+        List.of(new Attachment(BACK, Ip.v4(10, 0, 1, (int) id.lo()), List.of())),
+        null);
   }
 
   private static Ip address(Task task) {

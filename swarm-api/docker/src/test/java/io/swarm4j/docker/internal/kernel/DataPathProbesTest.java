@@ -169,7 +169,7 @@ class DataPathProbesTest {
     NetworkSpec spec =
         NetworkSpec.overlay("net")
             .withOptions(Map.of("com.docker.network.driver.mtu", Integer.toString(option)));
-    nodes.add(new Network(new NetworkId(1, 1), Meta.NEW, spec, List.of(), 4097));
+    nodes.add(new Network(new NetworkId(1, 1), Meta.NEW, spec, List.of(), 4097, false));
     DataPathProbes first = node("h1", "10.0.0.1", "10.0.0.1");
     node("h2", "10.0.0.2", "10.0.0.2");
     pathMtu = path;

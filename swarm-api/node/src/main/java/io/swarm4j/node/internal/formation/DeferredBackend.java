@@ -200,7 +200,7 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
 
   @Override
   public StoreCounts counts() {
-    return orElse(host -> host.state().counts(), new StoreCounts(0, Duration.ZERO, 0));
+    return orElse(host -> host.state().counts(), new StoreCounts(0, Duration.ZERO, 0, Map.of(), 0));
   }
 
   @Override

@@ -35,6 +35,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +95,8 @@ final class NetworkStateProjection {
         new NodeStatus(state(node), "", status.address(), Instant.EPOCH),
         NodeRole.WORKER,
         node.manager() != null && node.manager().leader() ? LEADER : null,
-        node.attachments().stream().sorted(Comparator.comparing(Attachment::network)).toList());
+        node.attachments().stream().sorted(Comparator.comparing(Attachment::network)).toList(),
+        null);
   }
 
   /**
@@ -154,7 +156,9 @@ final class NetworkStateProjection {
         0,
         false,
         hold(service.hold()),
-        service.canarySlots());
+        service.canarySlots(),
+        0,
+        null);
   }
 
   private static @Nullable Hold hold(@Nullable Hold hold) {
@@ -218,7 +222,8 @@ final class NetworkStateProjection {
         task.attachments(),
         List.of(),
         0,
-        0);
+        0,
+        null);
   }
 
   private static TaskStatus status(TaskStatus status) {
@@ -236,6 +241,8 @@ final class NetworkStateProjection {
         container == null
             ? null
             : new ContainerStatus("", 0, null, container.exposedPorts(), container.address()),
-        ready ? null : TaskHealth.STARTING);
+        ready ? null : TaskHealth.STARTING,
+        Set.of(),
+        null);
   }
 }

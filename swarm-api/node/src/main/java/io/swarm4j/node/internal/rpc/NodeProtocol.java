@@ -251,11 +251,6 @@ public final class NodeProtocol {
     public JoinRequest {
       availability = Objects.requireNonNullElse(availability, Availability.ACTIVE);
     }
-
-    /** Creates a request to join with the availability {@code ACTIVE}. */
-    public JoinRequest(Payload secret, Payload request, String hostname, @Nullable NodeRole role) {
-      this(secret, request, hostname, role, Availability.ACTIVE);
-    }
   }
 
   /**

@@ -124,8 +124,7 @@ class RelayTest {
   /** Returns a task whose status reports that its program listens on 127.0.0.1. */
   private Task task() {
     List<Integer> ports = List.of(program.getLocalPort());
-    ContainerStatus container =
-        new ContainerStatus("", 0, null, ports, Ip.v4(127, 0, 0, 1), List.of());
+    ContainerStatus container = new ContainerStatus("", 0, null, ports, Ip.v4(127, 0, 0, 1));
     return TaskBuilder.builder()
         .id(new TaskId(5, 5))
         .serviceId(SERVICE.id())

@@ -13,6 +13,7 @@ import io.swarm4j.agent.protocol.TaskRequest;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
@@ -220,7 +221,12 @@ class IntrudersTest {
   void aNameOfTwoLinesIsNoNodesName() {
     JoinToken token = JoinToken.parse(manager.joinToken(NodeRole.WORKER));
     JoinRequest request =
-        new JoinRequest(token.secret(), renewal().request(), "w1\nm1 \u001b[32mready", null);
+        new JoinRequest(
+            token.secret(),
+            renewal().request(),
+            "w1\nm1 \u001b[32mready",
+            null,
+            Availability.ACTIVE);
     try (GrpcEventLoops loops = new GrpcEventLoops("test-net", time);
         ManagerClient client = new ManagerClient(NodeTls.joining(token, time), loops, "")) {
       assertThatThrownBy(() ->

@@ -40,7 +40,9 @@ class MeetingCertificatesTest {
             Standing.Phase.EMPTY,
             "",
             Standing.Activity.STOPPED,
-            false);
+            false,
+            "",
+            0);
     try (SwarmNode member =
             SwarmNode.builder(directory)
                 .members(addresses)

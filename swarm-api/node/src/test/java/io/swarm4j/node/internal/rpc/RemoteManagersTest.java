@@ -7,6 +7,7 @@ import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToManager.TaskReport;
 import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeDescription;
@@ -69,7 +70,12 @@ class RemoteManagersTest {
     JoinToken token = JoinToken.parse(manager.joinToken(NodeRole.WORKER));
     KeyPair key = CertificateAuthority.newKey();
     JoinRequest request =
-        new JoinRequest(token.secret(), new Payload(CertificateAuthority.request(key)), "w1", null);
+        new JoinRequest(
+            token.secret(),
+            new Payload(CertificateAuthority.request(key)),
+            "w1",
+            null,
+            Availability.ACTIVE);
     ManagerClient joining = nodes.own(new ManagerClient(NodeTls.joining(token, time), loops, ""));
     Joining.Result joined =
         Joining.Result.of(
@@ -86,7 +92,15 @@ class RemoteManagersTest {
             .withHostname("w1")
             .withRelay(new NodeDescription.Relay("127.0.0.1:1", "another machine"));
     register =
-        new ToManager.Register(joined.credentials().identity().node(), elsewhere, joined.address());
+        new ToManager.Register(
+            joined.credentials().identity().node(),
+            elsewhere,
+            joined.address(),
+            null,
+            List.of(),
+            null,
+            null,
+            null);
   }
 
   @AfterEach
@@ -147,7 +161,8 @@ class RemoteManagersTest {
     deltas.take();
     BlockingQueue<ToNode> answers = new LinkedBlockingQueue<>();
     try (Managers.Link late = over(tls).connect(answers::add, () -> {})) {
-      late.send(new ToManager.Unfit(own.identity().node(), "no engine"));
+      late.send(
+          new ToManager.Unfit(own.identity().node(), "no engine", List.of(), List.of(), false));
       assertThat(answers.take()).isEqualTo(new ToNode.Refused("no engine"));
     }
     assertThat(deltas).noneMatch(NetworkDelta::restart);
@@ -193,7 +208,9 @@ class RemoteManagersTest {
     deltas.clear();
 
     try (Managers.Link link = over(tls).connect(said -> {}, () -> {})) {
-      link.send(new ToManager.Unfit(own.identity().node(), "no engine", List.of(fenced)));
+      link.send(
+          new ToManager.Unfit(
+              own.identity().node(), "no engine", List.of(fenced), List.of(), false));
 
       assertThat(deltas.take().restart()).isTrue();
     }

@@ -250,7 +250,16 @@ class WrongPeerTest {
 
       new RemoteManagers(client(), known, TIME.newChance(), received::add)
           .connect(received::add, () -> closed.complete(null))
-          .send(new ToManager.Register(leader.id(), NodeDescription.UNKNOWN, "127.0.0.1"));
+          .send(
+              new ToManager.Register(
+                  leader.id(),
+                  NodeDescription.UNKNOWN,
+                  "127.0.0.1",
+                  null,
+                  List.of(),
+                  null,
+                  null,
+                  null));
 
       assertThat(closed).succeedsWithin(TestNodes.LIMIT);
       assertThat(received).isEmpty();
