@@ -24,10 +24,10 @@ final class DotEnv {
   private static final String ESCAPED = "\007\b\f\n\r\t\013\"\\$";
 
   /**
-   * The letters of the backslash escapes that Swarm4J 0.2.0 did not interpret. A file that uses one
-   * of these escapes is now read differently, and therefore causes a warning.
+   * The letters of the escapes that cause a warning, because their backslash is more often part of
+   * a path.
    */
-  private static final String NEW_ESCAPES = "abfv";
+  private static final String RARE_ESCAPES = "abfv";
 
   private static final Pattern OCTAL = Pattern.compile("0([0-3][0-7]{2})");
 
@@ -138,7 +138,7 @@ final class DotEnv {
     if (value.startsWith("#")) {
       warnings.accept(
           line,
-          "the value begins with # and is kept, but Swarm4J 0.2.0 read it as a comment; put the"
+          "the value begins with # and is not read as a comment; put the"
               + " value in quotes, or write \"\" before the comment");
     }
     int comment = value.indexOf(" #");
@@ -155,7 +155,7 @@ final class DotEnv {
     int first = text.indexOf(quote, at + 1);
     if (quote == '\'' && first >= 0 && first < end && endsTheLine(first)) {
       // Chooses the end of a single-quoted value that has \' at the end of a line. Docker Compose
-      // reads \' as an escaped quote and continues, whereas Swarm4J 0.2.0 ended the value there.
+      // reads \' as an escaped quote and continues, although the author may mean a backslash.
       // The value continues as in Docker Compose, unless that would cause a syntax error.
       end = end < text.length() && endsTheLine(end) ? end : first;
       warnings.accept(
@@ -163,8 +163,7 @@ final class DotEnv {
           (end == first
                   ? "the value ends with a backslash, but docker compose reads \\' as a quote"
                       + " inside the value"
-                  : "\\' is read as a quote inside the value, but Swarm4J 0.2.0 read it as the end"
-                      + " of the value")
+                  : "\\' is read as a quote inside the value, not as the end of the value")
               + "; use double quotes, and write \\\\ for each backslash");
     }
     if (end >= text.length()) {
@@ -204,7 +203,7 @@ final class DotEnv {
    * $$}, so that the subsequent variable expansion keeps it.
    */
   private String unescape(String written, int line) {
-    boolean hasNewEscape = false;
+    boolean hasRareEscape = false;
     StringBuilder value = new StringBuilder();
     Matcher octal = OCTAL.matcher(written);
     for (int i = 0; i < written.length(); i++) {
@@ -212,21 +211,21 @@ final class DotEnv {
       int escape = c == '\\' ? ESCAPES.indexOf(written.charAt(i + 1)) : -1;
       if (escape >= 0) {
         value.append(ESCAPED.charAt(escape) == '$' ? "$" : "").append(ESCAPED.charAt(escape));
-        hasNewEscape |= NEW_ESCAPES.indexOf(ESCAPES.charAt(escape)) >= 0;
+        hasRareEscape |= RARE_ESCAPES.indexOf(ESCAPES.charAt(escape)) >= 0;
         i++;
       } else if (c == '\\' && octal.region(i + 1, written.length()).lookingAt()) {
         value.append((char) Integer.parseInt(octal.group(1), 8));
-        hasNewEscape = true;
+        hasRareEscape = true;
         i = octal.end() - 1;
       } else {
         value.append(c);
       }
     }
-    if (hasNewEscape) {
+    if (hasRareEscape) {
       warnings.accept(
           line,
-          "the value has one of the escapes \\a, \\b, \\f, \\v and \\0NNN, which Swarm4J 0.2.0 kept"
-              + " as literal text; if a backslash is meant, as in a path, write \\\\");
+          "the value has one of the escapes \\a, \\b, \\f, \\v and \\0NNN, which each stand for"
+              + " one character; if a backslash is meant, as in a path, write \\\\");
     }
     return value.toString();
   }

@@ -105,17 +105,10 @@ final class ProgramReader {
     return name == null ? null : build(value, () -> Program.main(name));
   }
 
-  /**
-   * Resolves a relative command path against the compose file's folder. For compatibility with
-   * Swarm4J 0.3.0, the path stays relative to the working directory if the command exists only
-   * there.
-   */
+  /** Resolves a relative command path against the compose file's folder. */
   private static String resolveCommand(Value at, String command) {
     try {
-      Path beside = at.reading().files().resolve(command, at.reading().variables());
-      return beside.toFile().exists() || !Path.of(command).toFile().exists()
-          ? beside.toString()
-          : command;
+      return at.reading().files().resolve(command, at.reading().variables()).toString();
     } catch (IllegalArgumentException refused) {
       at.fault(Code.INVALID, command, "'" + Value.shorten(command) + "' " + refused.getMessage());
       return command;

@@ -188,7 +188,7 @@ final class ProjectImports {
             under(file, all -> rebasedIncludes(all, path), "include"),
             "services",
             (name, service) -> {
-              Yaml mounted = inEach(rebasedProgram(service, folder), "volumes", "source", source);
+              Yaml mounted = inEach(rebasedProgram(service, prefix), "volumes", "source", source);
               return under(inEach(mounted, "env_file", "path", path), path, "extends", "file");
             });
     if (reading.readsBuilds()) {
@@ -220,16 +220,16 @@ final class ProjectImports {
     return Tree.sequence(includes.mark(), items);
   }
 
-  private Yaml rebasedProgram(Yaml service, Path folder) {
-    UnaryOperator<Yaml> path = node -> programPath(node, folder, "[^/~].*");
+  private Yaml rebasedProgram(Yaml service, String prefix) {
+    UnaryOperator<Yaml> path = node -> prefixed(node, prefix, "[^/~].*");
     Yaml moved = service;
     for (String key : List.of("jar", "class_path", "java_home")) {
       moved = under(moved, value -> oneOrEach(value, path), ProgramReader.KEY, key);
     }
-    return under(moved, words -> rebasedCommand(words, folder), ProgramReader.KEY, "command");
+    return under(moved, words -> rebasedCommand(words, prefix), ProgramReader.KEY, "command");
   }
 
-  private Yaml rebasedCommand(Yaml command, Path folder) {
+  private Yaml rebasedCommand(Yaml command, String prefix) {
     List<Yaml> words = new ArrayList<>();
     try {
       if (command instanceof Yaml.Scalar line) {
@@ -241,26 +241,12 @@ final class ProjectImports {
       // Leaves the malformed command unchanged, because ProgramReader reports the error later.
       return command;
     }
-    Yaml first = words.isEmpty() ? null : programPath(words.get(0), folder, "[^/$][^$]*/[^$]*");
+    Yaml first = words.isEmpty() ? null : prefixed(words.get(0), prefix, "[^/$][^$]*/[^$]*");
     if (first == null || first.equals(words.get(0))) {
       return command;
     }
     words.set(0, first);
     return Tree.sequence(command.mark(), words);
-  }
-
-  /**
-   * Resolves a relative program path against {@code folder}, the folder of the imported file.
-   * Swarm4J 0.4.0 resolved such paths against the folder of the first compose file, so the path is
-   * left unchanged if it exists only there.
-   */
-  private Yaml programPath(Yaml node, Path folder, String relative) {
-    String text = reading.interpolateQuietly(node).replaceFirst("/\\*$", "");
-    boolean former =
-        text.matches(relative)
-            && !folder.resolve(text).toFile().exists()
-            && reading.files().resolve(text, Map.of()).toFile().exists();
-    return former ? node : prefixed(node, escaped(folder) + "/", relative);
   }
 
   private static Yaml oneOrEach(Yaml node, UnaryOperator<Yaml> change) {

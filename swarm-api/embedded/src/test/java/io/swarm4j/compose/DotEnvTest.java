@@ -60,9 +60,13 @@ class DotEnvTest {
         "\"C:\\app\\bin\" ~ C:\007pp\bin",
         "\"a\\fb\\vc\" ~ a\fb\013c"
       })
-  void aValueThatAnEarlierVersionReadOtherwiseHasAWarning(String written, String expected) {
+  void aValueThatIsEasyToMisreadHasAWarning(String written, String expected) {
     assertThat(value(written)).isEqualTo(expected);
-    assertThat(warnings).singleElement().asString().startsWith("2: ").contains("0.2.0");
+    assertThat(warnings)
+        .singleElement()
+        .asString()
+        .startsWith("2: ")
+        .contains(written.contains("#") ? "is not read as a comment" : "if a backslash is meant");
   }
 
   @Test

@@ -265,7 +265,7 @@ class ProjectTest {
         services:
           jar: {image: jar, x-program: {jar: target/o.jar}}
           command: {image: command, x-program: {command: bin/run --fast}}
-          former: {image: former, x-program: {jar: orders/f.jar}}
+          nested: {image: nested, x-program: {jar: orders/f.jar}}
         """);
     write("orders/f.jar", "");
     Path file = write("compose.yml", "include: [orders/compose.yml]");
@@ -273,7 +273,7 @@ class ProjectTest {
     assertThat(ComposeFile.programs(List.of(file), options.build()))
         .containsEntry("jar", Program.jar(folder.resolve("orders/target/o.jar")))
         .containsEntry("command", Program.command(folder + "/orders/bin/run", "--fast"))
-        .containsEntry("former", Program.jar(folder.resolve("orders/f.jar")));
+        .containsEntry("nested", Program.jar(folder.resolve("orders/orders/f.jar")));
   }
 
   @ParameterizedTest
