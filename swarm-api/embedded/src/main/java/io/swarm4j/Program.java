@@ -4,6 +4,7 @@ import io.swarm4j.agent.ImageNames;
 import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.internal.ProgramSpec;
 import io.swarm4j.internal.ProgramSpec.Kind;
+import io.swarm4j.internal.SwarmInternals;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
@@ -41,6 +42,10 @@ public final class Program {
   private static final int HIGHEST_PORT = 65_535;
 
   private final ProgramSpec spec;
+
+  static {
+    SwarmInternals.installPrograms(program -> program.spec);
+  }
 
   private Program(ProgramSpec spec) {
     this.spec = spec;
@@ -375,18 +380,6 @@ public final class Program {
             value,
             "no value; this option applies only to a program that is defined by jar or main")
         .orThrow();
-  }
-
-  /**
-   * Returns the internal description from which the runtime starts the program.
-   *
-   * @return the internal description
-   * @deprecated This method is intended only for other packages of this library.
-   * @hidden
-   */
-  @Deprecated(since = "0.4.0")
-  public ProgramSpec spec() {
-    return spec;
   }
 
   @Override

@@ -129,25 +129,12 @@ public final class Swarm implements AutoCloseable {
   private final Host scoped;
 
   static {
-    SwarmInternals.install(swarm -> swarm.engine);
+    SwarmInternals.install(swarm -> swarm.engine, Swarm::new);
   }
 
   Swarm(Host engine) {
     this.engine = engine;
     this.scoped = engine.confined();
-  }
-
-  /**
-   * Wraps an internal backend in the public API.
-   *
-   * @param host the internal backend
-   * @return the API on that backend
-   * @deprecated This method is intended only for other packages of this library. Use {@link
-   *     #builder} instead.
-   */
-  @Deprecated
-  public static Swarm on(Host host) {
-    return new Swarm(host);
   }
 
   /**

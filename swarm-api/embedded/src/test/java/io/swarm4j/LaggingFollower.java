@@ -15,6 +15,7 @@ import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.NodeAccess;
 import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.internal.StateAccess;
+import io.swarm4j.internal.SwarmInternals;
 import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Cluster;
@@ -112,16 +113,15 @@ public final class LaggingFollower implements AutoCloseable {
   }
 
   /** Gives both managers the same admission hooks. */
-  @SuppressWarnings("deprecation") // Swarm.on is intended for Swarm4J's own use.
   public LaggingFollower(Time time, List<Admission> hooks) {
     this.time = time;
     this.hooks = hooks;
     leading = manager("leader", new LeaderLog());
     following = manager("follower", new FollowerLog());
     leaderHost = host(leading);
-    leader = Swarm.on(leaderHost);
+    leader = SwarmInternals.swarmOn(leaderHost);
     followerHost = host(following);
-    follower = Swarm.on(followerHost);
+    follower = SwarmInternals.swarmOn(followerHost);
     CompletableFuture<Void> leads = new CompletableFuture<>();
     leading.onLeading(() -> leads.complete(null));
     leading.manager().store().onCommit(this::confirmVolumes);

@@ -19,6 +19,7 @@ import io.swarm4j.model.Usage;
 import io.swarm4j.model.UsageReport;
 import io.swarm4j.sim.InjectedFault;
 import io.swarm4j.sim.SimulatedImage;
+import io.swarm4j.store.internal.StoredKind;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
@@ -142,7 +143,7 @@ class UsageTest {
     swarm.services().remove("job");
     sim.pass(Duration.ofMinutes(1));
     assertThat(cpu()).isCloseTo(web.total().cpu().plusSeconds(42), SLACK);
-    assertThat(swarm.view().usageAccounts()).hasSize(1);
+    assertThat(StoredKind.usageAccounts(swarm.view())).hasSize(1);
     run(swarm, busy("web", 0));
     assertThat(swarm.services().usage("web").total()).isEqualTo(Usage.NONE);
   }
@@ -200,7 +201,7 @@ class UsageTest {
         .hasMessageContaining("a release before 0.3.0");
     assertThat(cpu()).isPositive().isGreaterThanOrEqualTo(report.total().cpu());
     assertThat(swarm.view().cluster().featureLevel()).isEqualTo(2);
-    assertThat(swarm.view().usageAccounts()).isEmpty();
+    assertThat(StoredKind.usageAccounts(swarm.view())).isEmpty();
   }
 
   @Test
@@ -303,7 +304,7 @@ class UsageTest {
     swarm.scopes().remove("acme");
     swarm.scopes().remove("globex");
     sim.pass(Duration.ofMinutes(2));
-    assertThat(swarm.view().usageAccounts()).isEmpty();
+    assertThat(StoredKind.usageAccounts(swarm.view())).isEmpty();
     assertThat(swarm.scopes().create("acme", ScopeQuota.NONE).usage().total())
         .isEqualTo(Usage.NONE);
   }

@@ -184,9 +184,7 @@ public final class Agent implements AutoCloseable {
    * this method before {@link #start}.
    *
    * @since 0.3.0
-   * @deprecated This method is intended only for other parts of this library.
    */
-  @Deprecated(since = "0.4.0")
   public void countConnectionsOf(BalancedConnections balancer) {
     meter.countAlso(balancer);
   }
@@ -196,9 +194,7 @@ public final class Agent implements AutoCloseable {
    * waits for the usage totals that the node keeps. This method may be called from any thread.
    *
    * @since 0.3.0
-   * @deprecated This method is intended only for other parts of this library.
    */
-  @Deprecated(since = "0.4.0")
   public boolean keepsUsage() {
     return meter.wasAsked();
   }

@@ -16,6 +16,7 @@ import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.StoredKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -60,7 +61,7 @@ final class UsageLedger implements Reconciler {
   @Override
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
-    for (UsageAccount account : tx.usageAccounts()) {
+    for (UsageAccount account : StoredKind.usageAccounts(tx)) {
       if (isClosed(tx, account)) {
         due.add(account.id());
       }
@@ -150,8 +151,7 @@ final class UsageLedger implements Reconciler {
   /** Returns the current accounts of a scope, or of all scopes if {@code scope} is null. */
   Collection<UsageAccount> accounts(State state, @Nullable String scope) {
     Map<UsageAccountId, UsageAccount> all = new LinkedHashMap<>();
-    (scope == null ? state : state.in(scope))
-        .usageAccounts()
+    StoredKind.usageAccounts(scope == null ? state : state.in(scope))
         .forEach(one -> all.put(one.id(), one));
     for (UsageAccount newer : unstored.values()) {
       if (scope == null || scope.equals(newer.scope())) {
@@ -163,7 +163,7 @@ final class UsageLedger implements Reconciler {
 
   private @Nullable UsageAccount find(State state, UsageAccountId id) {
     UsageAccount newer = unstored.get(id);
-    return newer != null ? newer : state.usageAccount(id);
+    return newer != null ? newer : (UsageAccount) state.object(id);
   }
 
   @Override

@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a public type or package whose design is not final. A later version may deprecate it in
- * favor of a better API, but code that uses a released version of it keeps working.
+ * Marks a public type or package whose design is not final. A later version may replace it with a
+ * better API. The changelog then has an upgrade step.
  *
  * @since 0.2.0
  */

@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 
 /**
  * Marks a type or package that is public only because several Swarm4J modules share it.
- * Applications should not use it, because it is not documented for users and may be deprecated.
- * Incompatible changes are made only in packages named {@code internal}.
+ * Applications should not use it, because it is not documented for users, and any release may
+ * change or remove it.
  *
  * @since 0.2.0
  */

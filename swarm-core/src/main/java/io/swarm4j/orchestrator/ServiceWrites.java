@@ -296,11 +296,6 @@ public final class ServiceWrites {
         : service;
   }
 
-  /** Forces the replacement of all tasks of a service, without any other change to its spec. */
-  public static Service force(Transaction tx, Service service) {
-    return update(tx, service, forced(service.spec()));
-  }
-
   private static ServiceSpec forced(ServiceSpec spec) {
     TaskSpec task = spec.task();
     return spec.withTask(task.withForceUpdate(task.forceUpdate() + 1));

@@ -105,56 +105,6 @@ public final class FaultScript {
   }
 
   /**
-   * Begins a fault immediately.
-   *
-   * @deprecated use {@link #now(InjectedFault)}
-   */
-  @Deprecated
-  public FaultScript now(Fault fault) {
-    return now((InjectedFault) fault);
-  }
-
-  /**
-   * Schedules a fault to begin after the given delay.
-   *
-   * @deprecated use {@link #at(Duration, InjectedFault)}
-   */
-  @Deprecated
-  public FaultScript at(Duration delay, Fault fault) {
-    return at(delay, (InjectedFault) fault);
-  }
-
-  /**
-   * Schedules a fault to begin after {@code from} and to end after {@code to}.
-   *
-   * @deprecated use {@link #during(Duration, Duration, InjectedFault)}
-   */
-  @Deprecated
-  public FaultScript during(Duration from, Duration to, Fault fault) {
-    return during(from, to, (InjectedFault) fault);
-  }
-
-  /**
-   * Schedules a fault to begin when the committed state first satisfies a condition.
-   *
-   * @deprecated use {@link #after(Predicate, InjectedFault)}
-   */
-  @Deprecated
-  public FaultScript after(Predicate<View> condition, Fault fault) {
-    return after(condition, (InjectedFault) fault);
-  }
-
-  /**
-   * Schedules a fault to begin with the given probability at the end of every {@code period}.
-   *
-   * @deprecated use {@link #withProbability(double, Duration, InjectedFault)}
-   */
-  @Deprecated
-  public FaultScript withProbability(double probability, Duration period, Fault fault) {
-    return withProbability(probability, period, (InjectedFault) fault);
-  }
-
-  /**
    * Cancels all scheduled beginnings and ends of faults. A fault that has already begun therefore
    * stays in effect. Use {@link SimulatedCluster#heal()} to end such faults.
    */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.2.0
  */
-public class InjectedFault {
+public final class InjectedFault {
   private final String text;
   private final Consumer<SimulatedCluster> begin;
   private final Consumer<SimulatedCluster> end;
@@ -34,11 +34,6 @@ public class InjectedFault {
     this.text = text;
     this.begin = begin;
     this.end = end;
-  }
-
-  /** Creates a copy of a fault. */
-  InjectedFault(InjectedFault same) {
-    this(same.text, same.begin, same.end);
   }
 
   /**

@@ -66,26 +66,6 @@ public final class Plan {
   }
 
   /**
-   * Adds a step that begins a fault at the given time.
-   *
-   * @deprecated use {@link #at(Duration, InjectedFault)}
-   */
-  @Deprecated
-  public Plan at(Duration at, Fault fault) {
-    return at(at, (InjectedFault) fault);
-  }
-
-  /**
-   * Adds a step that begins a fault at {@code from} and ends it at {@code to}.
-   *
-   * @deprecated use {@link #during(Duration, Duration, InjectedFault)}
-   */
-  @Deprecated
-  public Plan during(Duration from, Duration to, Fault fault) {
-    return during(from, to, (InjectedFault) fault);
-  }
-
-  /**
    * Returns the follow-up plan, which runs after this plan has finished and the swarm has settled.
    * The start times of its steps are relative to the moment at which the swarm settled.
    */

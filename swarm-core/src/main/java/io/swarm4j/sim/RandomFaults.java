@@ -12,16 +12,6 @@ public final class RandomFaults {
   /**
    * Returns a random fault of a machine, the network, a disk, a clock or a runtime.
    *
-   * @deprecated use {@link #draw}
-   */
-  @Deprecated
-  public static Fault any(Chance chance, List<String> machines) {
-    return new Fault(draw(chance, machines));
-  }
-
-  /**
-   * Returns a random fault of a machine, the network, a disk, a clock or a runtime.
-   *
    * @param chance the source of randomness
    * @param machines the names of the machines to choose from, which must not be empty
    * @since 0.2.0

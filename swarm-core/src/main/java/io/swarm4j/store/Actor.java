@@ -2,7 +2,6 @@ package io.swarm4j.store;
 
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Internal;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -53,14 +52,5 @@ public final class Actor {
         CURRENT.set(before);
       }
     }
-  }
-
-  /**
-   * Wraps a function so that its requests are attributed to the user or client for whom the current
-   * thread is acting. The returned function may be called later on any thread.
-   */
-  public static <A, B> Function<A, B> keep(Function<A, B> next) {
-    String name = current();
-    return name.isEmpty() ? next : argument -> as(name, () -> next.apply(argument));
   }
 }

@@ -21,8 +21,6 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.model.UsageAccount;
-import io.swarm4j.model.UsageAccountId;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
 import java.time.Duration;
@@ -77,27 +75,21 @@ public interface State {
    *
    * @since 0.3.0
    */
-  default @Nullable Scope scope(ScopeId id) {
-    return null;
-  }
+  @Nullable Scope scope(ScopeId id);
 
   /**
    * Returns the scope with the given name, even if it is being removed, or null if there is none.
    *
    * @since 0.3.0
    */
-  default @Nullable Scope scopeNamed(String name) {
-    return null;
-  }
+  @Nullable Scope scopeNamed(String name);
 
   /**
    * Returns all named scopes, including those that are being removed.
    *
    * @since 0.3.0
    */
-  default List<Scope> scopes() {
-    return List.of();
-  }
+  List<Scope> scopes();
 
   /** Returns the cluster object, which holds the swarm's settings. */
   Cluster cluster();
@@ -125,18 +117,14 @@ public interface State {
    *
    * @since 0.3.0
    */
-  default @Nullable Volume volume(VolumeId id) {
-    return null;
-  }
+  @Nullable Volume volume(VolumeId id);
 
   /**
    * Returns the record with the given id, or null if there is none.
    *
    * @since 0.3.0
    */
-  default @Nullable StoredRecord record(RecordId id) {
-    return null;
-  }
+  @Nullable StoredRecord record(RecordId id);
 
   /**
    * Returns the application records of the given kind. Only the records of one scope are included,
@@ -144,9 +132,7 @@ public interface State {
    *
    * @since 0.3.0
    */
-  default List<StoredRecord> records(String kind) {
-    return List.of();
-  }
+  List<StoredRecord> records(String kind);
 
   /**
    * Returns the number of application records in this state's scope, which {@link #confinedTo}
@@ -154,44 +140,17 @@ public interface State {
    *
    * @since 0.3.0
    */
-  default int recordCount() {
-    return 0;
-  }
+  int recordCount();
 
   /**
    * Returns the total size in bytes of the values of the records that {@link #recordCount} counts.
    *
    * @since 0.3.0
    */
-  default long recordBytes() {
-    return 0;
-  }
+  long recordBytes();
 
   /** Returns the object of any kind that has the given id, or null if there is none. */
-  default @Nullable StoreObject object(Id id) {
-    if (id instanceof TaskId task) {
-      return task(task);
-    } else if (id instanceof ServiceId service) {
-      return service(service);
-    } else if (id instanceof NodeId node) {
-      return node(node);
-    } else if (id instanceof NetworkId network) {
-      return network(network);
-    } else if (id instanceof SecretId secret) {
-      return secret(secret);
-    } else if (id instanceof ConfigId config) {
-      return config(config);
-    } else if (id instanceof UsageAccountId account) {
-      return usageAccount(account);
-    } else if (id instanceof VolumeId volume) {
-      return volume(volume);
-    } else if (id instanceof RecordId record) {
-      return record(record);
-    } else if (id instanceof ScopeId scope) {
-      return scope(scope);
-    }
-    return cluster().id().equals(id) ? cluster() : null;
-  }
+  @Nullable StoreObject object(Id id);
 
   /**
    * Returns the service with the given name, or null if there is none. Removed services are not
@@ -224,36 +183,11 @@ public interface State {
   List<Config> configs();
 
   /**
-   * Returns the stored resource usage account with the given id, or null if there is none. The
-   * stored totals lag behind those that {@code Swarm.usage} reports.
-   *
-   * @since 0.3.0
-   * @deprecated for internal use by this library only; use {@code Swarm.usage}
-   */
-  @Deprecated(since = "0.4.0")
-  default @Nullable UsageAccount usageAccount(UsageAccountId id) {
-    return null;
-  }
-
-  /**
-   * Returns all stored resource usage accounts.
-   *
-   * @since 0.3.0
-   * @deprecated for internal use by this library only; use {@code Swarm.usage}
-   */
-  @Deprecated(since = "0.4.0")
-  default List<UsageAccount> usageAccounts() {
-    return List.of();
-  }
-
-  /**
    * Returns all volumes. The list is empty if the swarm's feature level is below 3.
    *
    * @since 0.3.0
    */
-  default List<Volume> volumes() {
-    return List.of();
-  }
+  List<Volume> volumes();
 
   /**
    * Returns the volumes in which a replica slot keeps its data under the given volume name. The
@@ -263,9 +197,7 @@ public interface State {
    * @param source the volume name that the slot's tasks request; see {@link Volume.Claim#source}
    * @since 0.3.0
    */
-  default List<Volume> volumesClaimed(String source, SlotKey slot) {
-    return List.of();
-  }
+  List<Volume> volumesClaimed(String source, SlotKey slot);
 
   /** Returns all tasks. This takes time and memory in proportion to the number of tasks. */
   List<Task> tasks();

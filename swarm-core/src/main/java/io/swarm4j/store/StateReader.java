@@ -21,8 +21,6 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.model.UsageAccount;
-import io.swarm4j.model.UsageAccountId;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.internal.ReadKey;
@@ -173,11 +171,6 @@ abstract class StateReader implements State {
   }
 
   @Override
-  public @Nullable UsageAccount usageAccount(UsageAccountId id) {
-    return (UsageAccount) get(StoredKind.USAGE, id);
-  }
-
-  @Override
   public @Nullable Service serviceNamed(String name) {
     return (Service) named(StoredKind.SERVICE, name);
   }
@@ -220,11 +213,6 @@ abstract class StateReader implements State {
   @Override
   public List<Volume> volumes() {
     return list(StoredKind.VOLUME);
-  }
-
-  @Override
-  public List<UsageAccount> usageAccounts() {
-    return list(StoredKind.USAGE);
   }
 
   @Override

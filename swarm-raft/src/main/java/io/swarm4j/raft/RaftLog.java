@@ -17,7 +17,6 @@ import io.swarm4j.store.internal.LogHealth;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Chance;
-import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.ThreadStarts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -137,33 +136,6 @@ public final class RaftLog implements ReplicatedLog {
           }
         });
   }
-
-  /**
-   * Does nothing.
-   *
-   * @since 0.2.0
-   * @deprecated {@link #open} loads the required classes, so this call is unnecessary
-   */
-  @Deprecated(since = "0.3.0")
-  public static void load() {}
-
-  /**
-   * Does nothing.
-   *
-   * @since 0.2.0
-   * @deprecated {@link #open} loads the required libraries, so this call is unnecessary
-   */
-  @Deprecated(since = "0.3.0")
-  public static void loadLibraries() {}
-
-  /**
-   * Does nothing.
-   *
-   * @since 0.2.0
-   * @deprecated a member loads the required classes when it is elected, so this call is unnecessary
-   */
-  @Deprecated(since = "0.3.0")
-  public static void loadToLead(Time time) {}
 
   /**
    * Loads the log from disk and starts participating in the Raft group. Does not wait for a leader

@@ -77,8 +77,9 @@ public final class ProgramImages {
    */
   public void add(String image, Program program) {
     ContainerSpec.of(image); // This validates the image name.
-    ProgramSpec before = programs.putIfAbsent(ImageNames.normalized(image), program.spec());
-    requireUnique(image, before == null || before.equals(program.spec()));
+    ProgramSpec before =
+        programs.putIfAbsent(ImageNames.normalized(image), SwarmInternals.specOf(program));
+    requireUnique(image, before == null || before.equals(SwarmInternals.specOf(program)));
   }
 
   /**
@@ -185,7 +186,8 @@ public final class ProgramImages {
         Optional<Program> found = standIn.programFor(repository, tag);
         if (found.isPresent()) {
           return Optional.of(
-              found.get().spec().withDifference(InstalledPrograms.differenceOf(repository, tag)));
+              SwarmInternals.specOf(found.get())
+                  .withDifference(InstalledPrograms.differenceOf(repository, tag)));
         }
       } catch (SwarmException missing) {
         return Optional.of(

@@ -1,22 +1,58 @@
 package io.swarm4j.internal;
 
+import io.swarm4j.Program;
 import io.swarm4j.Swarm;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
+import java.lang.invoke.MethodHandles;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Gives other artifacts the parts of a {@link Swarm} that its public API does not expose. */
+/**
+ * Gives other artifacts the parts of a {@link Swarm} and of a {@link Program} that the public API
+ * does not expose.
+ */
 public final class SwarmInternals {
   private static volatile @Nullable Function<Swarm, Host> hosts;
+  private static volatile @Nullable Function<Host, Swarm> swarms;
+  private static volatile @Nullable Function<Program, ProgramSpec> programs;
 
   private SwarmInternals() {}
 
-  /** Receives the accessor for the backend of a swarm. Only {@link Swarm} calls this method. */
-  public static void install(Function<Swarm, Host> accessor) {
+  /**
+   * Receives the accessor for the backend of a swarm, and the constructor of swarms. Only {@link
+   * Swarm} calls this method.
+   */
+  public static void install(Function<Swarm, Host> accessor, Function<Host, Swarm> constructor) {
     hosts = accessor;
+    swarms = constructor;
+  }
+
+  /**
+   * Receives the accessor for the description of a program. Only {@link Program} calls this method.
+   */
+  public static void installPrograms(Function<Program, ProgramSpec> accessor) {
+    programs = accessor;
+  }
+
+  /** Wraps a backend in the public API. */
+  public static Swarm swarmOn(Host host) {
+    if (swarms == null) {
+      // A node may not have used the class Swarm yet, whose initializer installs the constructor.
+      try {
+        MethodHandles.lookup().ensureInitialized(Swarm.class);
+      } catch (IllegalAccessException impossible) {
+        throw new IllegalStateException("the class Swarm is not accessible", impossible);
+      }
+    }
+    return Objects.requireNonNull(swarms).apply(host);
+  }
+
+  /** Returns the description from which the runtime starts a program. */
+  public static ProgramSpec specOf(Program program) {
+    return Objects.requireNonNull(programs).apply(program);
   }
 
   /** Checks whether a swarm stores its state in a data directory. */

@@ -26,9 +26,9 @@ final class Drains {
                 "drain " + node,
                 c -> Users.node(c, node, old -> old.withAvailability(Availability.DRAIN)));
           }
-          plan.at(Duration.ofSeconds(70), Fault.leadershipLoss());
+          plan.at(Duration.ofSeconds(70), InjectedFault.leadershipLoss());
           for (int i = 0; i < 5; i++) {
-            plan.at(Duration.ofSeconds(80L + i), Fault.crash("web", 1));
+            plan.at(Duration.ofSeconds(80L + i), InjectedFault.crash("web", 1));
           }
         });
   }

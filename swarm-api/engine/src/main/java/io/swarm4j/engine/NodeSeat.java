@@ -171,9 +171,7 @@ public interface NodeSeat {
    * @return the id of the placeholder service, and the requested networks that belong to the swarm
    * @throws io.swarm4j.model.PermissionDeniedException if a requested network is not attachable
    * @since 0.2.0
-   * @deprecated This method is intended only for internal use by this library.
    */
-  @Deprecated(since = "0.4.0")
   default Guests.Place attach(Guests.Guest guest) {
     return new Guests.Place(null, List.of());
   }
@@ -186,9 +184,7 @@ public interface NodeSeat {
    * @param identity the container's name and id, and the placeholder service that holds its
    *     addresses
    * @since 0.2.0
-   * @deprecated This method is intended only for internal use by this library.
    */
-  @Deprecated(since = "0.4.0")
   default void identify(Guests.Identity identity) {}
 
   /**

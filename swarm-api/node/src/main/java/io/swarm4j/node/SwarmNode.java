@@ -3,8 +3,8 @@ package io.swarm4j.node;
 import io.swarm4j.Swarm;
 import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.SwarmInternals;
 import io.swarm4j.internal.Uninterruptibly;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterId;
@@ -13,13 +13,13 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.node.NodeOperations.Preparation;
 import io.swarm4j.node.internal.Backups;
 import io.swarm4j.node.internal.ManagerPart;
 import io.swarm4j.node.internal.MemberNode;
+import io.swarm4j.node.internal.NodeInternals;
 import io.swarm4j.node.internal.NodeLifecycle.State;
 import io.swarm4j.node.internal.NodeLifecycle.Status;
 import io.swarm4j.node.internal.Recovery;
@@ -86,6 +86,21 @@ public final class SwarmNode implements AutoCloseable {
 
   /** Whether the node has been ready at some time since its start. */
   private volatile boolean wasReady;
+
+  static {
+    NodeInternals.install(
+        new NodeInternals.Access() {
+          @Override
+          public @Nullable MemberNode member(Object node) {
+            return ((SwarmNode) node).member();
+          }
+
+          @Override
+          public MemberNode requireMember(Object node) {
+            return ((SwarmNode) node).requireMember();
+          }
+        });
+  }
 
   SwarmNode(NodeSettings settings, NodeDirectory directory, List<String> seeds) {
     StoredLedgers.register(this, settings.directory());
@@ -572,10 +587,9 @@ public final class SwarmNode implements AutoCloseable {
    * @throws UnavailableException if this node has no configured list of members and is a worker, is
    *     locked, or is not in a swarm
    */
-  @SuppressWarnings("deprecation") // Swarm.on is deprecated only for users of the library.
   public Swarm swarm() {
     ClusterMember cluster = clusterMember;
-    return Swarm.on(cluster == null ? host() : cluster.host());
+    return SwarmInternals.swarmOn(cluster == null ? host() : cluster.host());
   }
 
   /**
@@ -589,51 +603,8 @@ public final class SwarmNode implements AutoCloseable {
    * @throws UnavailableException if this node is not in a swarm
    * @since 0.2.0
    */
-  @SuppressWarnings("deprecation") // Swarm.on is deprecated only for users of the library.
   public Swarm local() {
-    return Swarm.on(requireMember().local());
-  }
-
-  /**
-   * Reserves addresses on the swarm's networks for a standalone container, which this node's
-   * container engine runs outside of any service.
-   *
-   * @param guest the container and the networks that it joins
-   * @return the reserved addresses
-   * @since 0.2.0
-   * @deprecated This method is intended only for other packages of this library.
-   */
-  @Deprecated(since = "0.4.0")
-  public Guests.Place attach(Guests.Guest guest) {
-    return requireMember().worker().attach(guest);
-  }
-
-  /**
-   * Reports the identity that the container engine has given to a standalone container for which
-   * {@link #attach} has reserved addresses.
-   *
-   * @param identity the identity of the container
-   * @since 0.2.0
-   * @deprecated This method is intended only for other packages of this library.
-   */
-  @Deprecated(since = "0.4.0")
-  public void identify(Guests.Identity identity) {
-    requireMember().worker().identify(identity);
-  }
-
-  /**
-   * Releases the addresses that {@link #attach} has reserved for a standalone container.
-   *
-   * @param guest the id of the internal service that holds the addresses
-   * @since 0.2.0
-   * @deprecated This method is intended only for other packages of this library.
-   */
-  @Deprecated(since = "0.4.0")
-  public void detach(ServiceId guest) {
-    MemberNode present = member();
-    if (present != null) {
-      present.worker().detach(guest);
-    }
+    return SwarmInternals.swarmOn(requireMember().local());
   }
 
   /**

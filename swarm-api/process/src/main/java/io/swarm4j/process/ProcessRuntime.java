@@ -79,6 +79,10 @@ public final class ProcessRuntime implements Runtime {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessRuntime.class);
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(15);
 
+  static {
+    ProcessExtension.Installer.grant((builder, added) -> builder.extension = added);
+  }
+
   private final Time time;
   private final ProcessImages images;
   private final Map<String, HealthCallback> callbacks;
@@ -312,19 +316,6 @@ public final class ProcessRuntime implements Runtime {
      */
     public Builder description(NodeDescription said) {
       description = said;
-      return this;
-    }
-
-    /**
-     * Installs an extension that changes how tasks are run. The runtime then offers only the images
-     * that are passed to {@link #images}, without {@link ProcessImages#DIRECT}.
-     *
-     * @since 0.3.0
-     * @deprecated This method is intended only for other Swarm4J modules.
-     */
-    @Deprecated(since = "0.4.0")
-    public Builder extension(ProcessExtension added) {
-      extension = added;
       return this;
     }
 

@@ -24,6 +24,8 @@ import io.swarm4j.model.UsageAccount;
 import io.swarm4j.model.UsageAccountId;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
+import io.swarm4j.store.State;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,5 +138,13 @@ public enum StoredKind {
    */
   public int versionOf(StoreObject object) {
     return 1;
+  }
+
+  /**
+   * Returns the stored usage accounts, for which {@link State} has no query. Their totals lag
+   * behind those that {@code Swarm.usage} reports.
+   */
+  public static List<UsageAccount> usageAccounts(State state) {
+    return ReadSet.access().list(state, USAGE).stream().map(UsageAccount.class::cast).toList();
   }
 }

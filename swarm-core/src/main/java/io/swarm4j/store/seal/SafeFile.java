@@ -30,16 +30,4 @@ public final class SafeFile {
     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     DirectorySync.sync(file.resolveSibling("."));
   }
-
-  /**
-   * Syncs a directory so that preceding renames are durable. Ignores any failure, so the project's
-   * own code calls {@code DirectorySync} instead.
-   */
-  public static void syncDirectory(Path directory) {
-    try {
-      DirectorySync.sync(directory);
-    } catch (IOException ignored) {
-      // The released signature of this method declares no exception.
-    }
-  }
 }

@@ -22,7 +22,6 @@ import io.swarm4j.network.lb.internal.PartialUpdates;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
-import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
@@ -137,37 +136,12 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   }
 
   /**
-   * Starts a data plane that follows the commits of {@code store}.
-   *
-   * @param machine the addresses on which this machine lets the swarm listen
-   */
-  public static UserSpacePlane following(
-      Store store, String name, Time time, MachineAddresses machine, Discovery discovery) {
-    return following(store::view, store.feed(), name, time, machine, discovery);
-  }
-
-  /**
    * Starts a data plane that follows a change feed. If the plane falls too far behind the feed, it
-   * reloads the state from {@code views}.
-   */
-  public static UserSpacePlane following(
-      Supplier<View> views,
-      ChangeFeed feed,
-      String name,
-      Time time,
-      MachineAddresses machine,
-      Discovery discovery) {
-    return following(views, feed, name, time, machine, discovery, null);
-  }
-
-  /**
-   * Starts a data plane that keeps itself up to date from a change feed. If {@code relays} is not
-   * null, the load balancer connects to tasks through these relays, which inject network faults.
+   * reloads the state from {@code views}. If {@code relays} is not null, the load balancer connects
+   * to tasks through these relays, which inject network faults.
    *
    * @since 0.3.0
-   * @deprecated only for other parts of this library
    */
-  @Deprecated(since = "0.4.0")
   public static UserSpacePlane following(
       Supplier<View> views,
       ChangeFeed feed,
@@ -563,9 +537,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
    * @param all true for all tasks, false for only the tasks that have been removed from the load
    *     balancer
    * @since 0.3.0
-   * @deprecated only for other parts of this library
    */
-  @Deprecated(since = "0.4.0")
   public List<Sample> takeConnections(boolean all) {
     Balancer present = balancer;
     return present == null

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only one thread may update an instance, but any thread may read it.
  */
-public class AddressHolders {
+public final class AddressHolders {
   private final Map<Ip, Holder> holders = new ConcurrentHashMap<>();
 
   /**

@@ -120,16 +120,6 @@ public final class DnsServer implements AutoCloseable {
     return new Builder(name, discovery, holders, chance);
   }
 
-  /**
-   * Returns a builder for a server.
-   *
-   * @deprecated use {@link AddressHolders}
-   */
-  @Deprecated
-  public static Builder builder(String name, Discovery discovery, AddressBook book, Chance chance) {
-    return builder(name, discovery, (AddressHolders) book, chance);
-  }
-
   /** An address on which the server could not listen, with the reason. */
   public record Failure(InetSocketAddress address, IOException cause) {}
 

@@ -4,7 +4,6 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Subnet;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -173,13 +172,6 @@ public final class SubnetAllocator {
       hints.put(hint, candidate);
     }
     return null;
-  }
-
-  /** Returns all allocated subnets in ascending order. */
-  public List<Subnet> taken() {
-    List<Subnet> all = new ArrayList<>();
-    taken.values().forEach(entry -> all.add(entry.subnet));
-    return all;
   }
 
   private record Taken(Subnet subnet, NetworkId network) {

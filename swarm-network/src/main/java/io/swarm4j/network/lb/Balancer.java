@@ -215,9 +215,7 @@ public final class Balancer implements AutoCloseable {
    *
    * @param all true for all backends, false for only the backends that were removed from the
    *     configuration
-   * @deprecated only for other parts of this library
    */
-  @Deprecated(since = "0.4.0")
   public List<BackendConnections> takeConnections(boolean all) {
     return reconciler.takeConnections(all);
   }
@@ -331,10 +329,7 @@ public final class Balancer implements AutoCloseable {
     /**
      * Sets the fault-injection relays through which the balancer connects to backends. The default
      * is null, which connects directly.
-     *
-     * @deprecated only for other parts of this library
      */
-    @Deprecated(since = "0.4.0")
     public Builder relays(@Nullable BackendRelays relays) {
       this.relays = relays;
       return this;

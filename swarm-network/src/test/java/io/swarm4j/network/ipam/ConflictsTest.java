@@ -9,7 +9,6 @@ import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NetworkSpecBuilder;
-import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.TaskSpecBuilder;
@@ -74,17 +73,5 @@ class ConflictsTest {
     assertThat(SubnetConflicts.check(swarm.view(), backend.spec(), backend.id(), routes)).isEmpty();
     assertThat(SubnetConflicts.check(swarm.view(), network("b", "10.0.8.0/24"), null, routes))
         .isEmpty();
-  }
-
-  @Test
-  @SuppressWarnings("deprecation") // Released programs may still call this check.
-  void theDeprecatedCheckStillReportsAnAddressThatIsTaken() {
-    swarm.overlay("backend", "10.0.9.0/24");
-    Service first = swarm.service(fixed("first", "backend", "10.0.9.7"));
-
-    assertThat(AddressConflicts.check(swarm.view(), fixed("x", "backend", "10.0.9.7"), null))
-        .singleElement()
-        .satisfies(fault -> assertThat(fault.accepted()).contains("service 'first'"));
-    assertThat(AddressConflicts.check(swarm.view(), first.spec(), first.id())).isEmpty();
   }
 }

@@ -11,6 +11,7 @@ import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.NodeAccess;
 import io.swarm4j.internal.StateAccess;
+import io.swarm4j.internal.SwarmInternals;
 import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.records.RecordsApi;
 import io.swarm4j.internal.records.TransactCall;
@@ -89,14 +90,13 @@ public final class Registers implements RegisterClient {
    * Returns a client for the linearizability test, which reads and writes swarm objects through a
    * simulated manager.
    */
-  @SuppressWarnings("deprecation") // Swarm.on is deprecated only for external users.
   public static Registers of(Time time, StateAccess state, NodeAccess nodes, String node) {
     Loop loop = time.newLoop("registers");
     Host host =
         new Host(
             SwarmOptions.named("registers", time).build(), loop, state, nodes, NetworkAccess.NONE);
     return new Registers(
-        Swarm.on(host),
+        SwarmInternals.swarmOn(host),
         node,
         () -> {
           host.release();

@@ -159,7 +159,7 @@ public final class Watches {
 
   /**
    * Returns whether a change concerns the swarm's internal bookkeeping. Such changes are hidden
-   * from listeners, because programs written for older releases do not know these object types.
+   * from listeners.
    */
   private static boolean isBookkeeping(Change change) {
     return change.latest() instanceof UsageAccount

@@ -40,7 +40,8 @@ class LeaderNetworkTest {
                 "m1",
                 time,
                 new MachineAddresses(false, address -> true, null, Neighbours.NONE),
-                new Discovery(state::view, address -> true))) {
+                new Discovery(state::view, address -> true),
+                null)) {
       assertThat(diagnosis(plane)).extracting(Diagnosis::place).containsExactly("m1");
     }
   }

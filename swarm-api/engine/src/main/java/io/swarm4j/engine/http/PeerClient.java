@@ -83,17 +83,6 @@ public final class PeerClient implements AutoCloseable {
   }
 
   /**
-   * Sends a GET request and forwards the lines of the streamed response to a sink. Each line is
-   * written in a single call, so other sources can write lines to the same sink.
-   *
-   * @return a stage that completes when the response or the sink ends, and fails if the status is
-   *     not 200 or the connection breaks
-   */
-  public CompletionStage<@Nullable Void> stream(String target, Sink sink) {
-    return stream(target, UnaryOperator.identity(), sink);
-  }
-
-  /**
    * Sends a GET request and forwards the lines of the streamed response to a sink, transforming
    * each line.
    *

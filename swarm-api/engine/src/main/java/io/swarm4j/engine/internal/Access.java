@@ -6,6 +6,7 @@ import io.swarm4j.engine.internal.callers.ScopeSeat;
 import io.swarm4j.engine.internal.callers.TenantRegistries;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.SwarmInternals;
 import io.swarm4j.internal.api.ScopesApi;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Network;
@@ -49,9 +50,8 @@ public record Access(
    * Returns a {@code Swarm} that sees all scopes. The argument must belong to an operator rather
    * than a tenant, but may be confined to the default scope.
    */
-  @SuppressWarnings("deprecation") // The method is deprecated only for external users.
   public static Swarm allScopes(Swarm operator) {
-    return Swarm.on(host(operator));
+    return SwarmInternals.swarmOn(host(operator));
   }
 
   /**

@@ -13,6 +13,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.EntryOptions;
 import io.swarm4j.node.NewSecrets;
 import io.swarm4j.node.SwarmNode;
+import io.swarm4j.node.internal.NodeInternals;
 import io.swarm4j.time.Time;
 import java.nio.file.Path;
 import java.util.List;
@@ -90,17 +91,17 @@ public record NodeBackend(SwarmNode node) implements NodeSeat {
 
   @Override
   public Guests.Place attach(Guests.Guest guest) {
-    return node.attach(guest);
+    return NodeInternals.attach(node, guest);
   }
 
   @Override
   public void identify(Guests.Identity identity) {
-    node.identify(identity);
+    NodeInternals.identify(node, identity);
   }
 
   @Override
   public void detach(ServiceId guest) {
-    node.detach(guest);
+    NodeInternals.detach(node, guest);
   }
 
   @Override

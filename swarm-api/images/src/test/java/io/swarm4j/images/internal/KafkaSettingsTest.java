@@ -3,6 +3,7 @@ package io.swarm4j.images.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Program;
+import io.swarm4j.internal.SwarmInternals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,17 +114,16 @@ class KafkaSettingsTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation")
   void optionsForTheJvmAreAppliedOrNamedAsIgnored() {
     var broker =
-        KafkaStandIn.adapted(
+        SwarmInternals.specOf(
+            KafkaStandIn.adapted(
                 Program.main("kafka.Kafka"),
                 "",
                 Map.of(
                     "KAFKA_HEAP_OPTS", "-Xms1g",
                     "KAFKA_OPTS", "-Da=b -javaagent:/opt/agent.jar",
-                    "KAFKA_JMX_PORT", "9101"))
-            .spec();
+                    "KAFKA_JMX_PORT", "9101")));
 
     assertThat(broker.jvmOptions())
         .contains("-Xms1g", "-Da=b")

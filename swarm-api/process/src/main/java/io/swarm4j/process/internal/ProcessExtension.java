@@ -1,9 +1,13 @@
 package io.swarm4j.process.internal;
 
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.process.ProcessRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A hook through which another Swarm4J module changes how a process runtime runs its tasks.
@@ -60,4 +64,24 @@ public interface ProcessExtension extends AutoCloseable {
   /** Called when the runtime is closed, after it has stopped all of its tasks. */
   @Override
   void close();
+
+  /** Adds an extension to a builder, whose public API has no method for that. */
+  final class Installer {
+    private static volatile @Nullable BiConsumer<ProcessRuntime.Builder, ProcessExtension> setter;
+
+    private Installer() {}
+
+    /** Receives the setter of the builders. Only {@link ProcessRuntime} calls this method. */
+    public static void grant(BiConsumer<ProcessRuntime.Builder, ProcessExtension> granted) {
+      setter = granted;
+    }
+
+    /**
+     * Adds an extension to a builder. The runtime then offers only the images that the builder was
+     * given, without {@code ProcessImages.DIRECT}.
+     */
+    public static void install(ProcessRuntime.Builder builder, ProcessExtension extension) {
+      Objects.requireNonNull(setter).accept(builder, extension);
+    }
+  }
 }

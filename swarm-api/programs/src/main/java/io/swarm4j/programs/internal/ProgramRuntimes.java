@@ -73,12 +73,12 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
     prepareAgent(time);
     Path root = root();
     Path folder = root.resolve("node-" + URLEncoder.encode(node.name(), StandardCharsets.UTF_8));
-    return ProcessRuntime.builder(time, folder)
-        .images(images())
-        .extension(
-            new OfNode(
-                time, node.name(), directory == null ? List.of(root) : List.of(), shared(folder)))
-        .build();
+    ProcessRuntime.Builder builder = ProcessRuntime.builder(time, folder).images(images());
+    ProcessExtension.Installer.install(
+        builder,
+        new OfNode(
+            time, node.name(), directory == null ? List.of(root) : List.of(), shared(folder)));
+    return builder.build();
   }
 
   private synchronized SharedVolumes shared(Path nodeFolder) {
