@@ -72,7 +72,6 @@
     <spring-boot4.version>4.0.10</spring-boot4.version>
     <spring-web.version>6.2.19</spring-web.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <grpc.version>1.86.0</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <immutables.version>2.12.3</immutables.version>
     <!-- This long-term line of Jackson accepts the annotations 2.20, which Testcontainers 2.0 can put on a user's class path. -->
@@ -93,7 +92,6 @@
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <record-builder.version>53</record-builder.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <cron-utils.version>9.2.1</cron-utils.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
 
     <!-- static checks -->
@@ -321,11 +319,6 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.cronutils</groupId>
-        <artifactId>cron-utils</artifactId>
-        <version>${cron-utils.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
         <version>${snakeyaml-engine.version}</version>
@@ -506,21 +499,6 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-api</artifactId>
-        <version>${grpc.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-stub</artifactId>
-        <version>${grpc.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-netty-shaded</artifactId>
-        <version>${grpc.version}</version>
       </dependency>
 
       <dependency>

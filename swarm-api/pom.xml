@@ -17,7 +17,7 @@
 
   <properties>
     <module.name>io.swarm4j.all</module.name>
-    <releases>${project.basedir}/src/test/resources/io/swarm4j/compatibility/released</releases>
+    <previous.release>${project.basedir}/src/test/resources/io/swarm4j/compatibility/released/0.12.0</previous.release>
   </properties>
 
   <dependencies>
@@ -88,33 +88,10 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- RollingUpgradeTest runs released versions of Swarm4J, which need these libraries. -->
+    <!-- RollingUpgradeTest runs the classes of the previous release, whose Netty is not shaded. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.cronutils</groupId>
-      <artifactId>cron-utils</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <!-- cron-utils depends on a different version of SLF4J than this project. -->
-        <exclusion>
-          <groupId>org.slf4j</groupId>
-          <artifactId>slf4j-api</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- Tests also run versions 0.1.0 and 0.2.0, which use the ordinary grpc-java instead of the copy in Ratis. -->
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -165,12 +142,18 @@
         <plugins>
           <plugin>
             <!--
-              Programs written against a released version must compile and run with this one: see docs/contributors/changing-code.md. All artifacts
-              are compared at once, because a class may move from one to another.
+              Programs that use the documented API of the previous release must compile and run with this version: see
+              docs/contributors/changing-code.md. That release's api.jar has only the documented types, so all other types count as
+              additions. All artifacts are compared at once, because a class may move from one to another.
             -->
             <groupId>com.github.siom79.japicmp</groupId>
             <artifactId>japicmp-maven-plugin</artifactId>
             <configuration>
+              <oldVersion>
+                <file>
+                  <path>${previous.release}/api.jar</path>
+                </file>
+              </oldVersion>
               <newVersions>
                 <dependency>
                   <groupId>io.swarm4j</groupId>
@@ -246,37 +229,11 @@
               <parameter>
                 <accessModifier>protected</accessModifier>
                 <excludes>
-                  <exclude>io.swarm4j.internal</exclude>
-                  <exclude>io.swarm4j.*.internal</exclude>
-                  <exclude>io.swarm4j.network.shaded</exclude>
-                  <!-- These package-private types had public nested classes, which no program could name. -->
-                  <exclude>io.swarm4j.docker.PodRuntimes</exclude>
-                  <exclude>io.swarm4j.docker.RawConnection</exclude>
                   <!--
                     These generated interfaces gain a method with each record component. Only Swarm4J's own records
                     implement them.
                   -->
                   <exclude>io.swarm4j.*Builder$With#*()</exclude>
-                  <!--
-                    These new annotation elements have defaults, but japicmp reports them as new abstract methods.
-                  -->
-                  <exclude>io.swarm4j.spring.Cron#skipMissedRuns()</exclude>
-                  <exclude>io.swarm4j.spring.Cron#skipOverlappingRuns()</exclude>
-                  <exclude>io.swarm4j.junit.SwarmTest#stack()</exclude>
-                  <exclude>io.swarm4j.junit.SwarmTest#awaitSeconds()</exclude>
-                  <exclude>io.swarm4j.junit.SwarmTest#images()</exclude>
-                  <exclude>io.swarm4j.junit.SwarmTest#profiles()</exclude>
-                  <exclude>io.swarm4j.junit.SwarmTest#overrides()</exclude>
-                  <exclude>io.swarm4j.junit.SwarmTest#services()</exclude>
-                  <exclude>io.swarm4j.junit.SwarmTest#excludedServices()</exclude>
-                  <exclude>io.swarm4j.junit.SwarmTest#variables()</exclude>
-                  <exclude>io.swarm4j.junit.SwarmTest#strict()</exclude>
-                  <exclude>io.swarm4j.junit.SwarmTest#freePorts()</exclude>
-                  <exclude>io.swarm4j.junit.SwarmTest#properties()</exclude>
-                  <exclude>io.swarm4j.junit.SwarmTest#shared()</exclude>
-                  <exclude>io.swarm4j.junit.SwarmTest#awaitCompleted()</exclude>
-                  <exclude>io.swarm4j.junit.SwarmTest#containers()</exclude>
-                  <exclude>io.swarm4j.junit.SwarmTest$Image#standIn()</exclude>
                 </excludes>
                 <ignoreMissingClasses>true</ignoreMissingClasses>
                 <onlyModified>true</onlyModified>
@@ -314,158 +271,11 @@
             </configuration>
             <executions>
               <execution>
-                <id>programs-of-0.1.0</id>
+                <id>documented-api</id>
                 <phase>verify</phase>
                 <goals>
                   <goal>cmp</goal>
                 </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${releases}/0.1.0/api.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>programs-of-0.2.0</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${releases}/0.2.0/api.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>programs-of-0.3.0</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${releases}/0.3.0/api.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>programs-of-0.4.0</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${releases}/0.4.0/api.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>programs-of-0.5.0</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${releases}/0.5.0/api.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>programs-of-0.6.0</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${releases}/0.6.0/api.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>programs-of-0.7.0</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${releases}/0.7.0/api.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>programs-of-0.8.0</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${releases}/0.8.0/api.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>programs-of-0.9.0</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${releases}/0.9.0/api.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>programs-of-0.10.0</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${releases}/0.10.0/api.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>programs-of-0.11.0</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${releases}/0.11.0/api.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
               </execution>
             </executions>
           </plugin>

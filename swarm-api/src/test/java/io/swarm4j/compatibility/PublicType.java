@@ -19,7 +19,6 @@ record PublicType(
     String name,
     Kind kind,
     boolean isMarkedInternal,
-    List<String> supertypes,
     List<String> cases,
     SortedSet<String> members,
     Set<String> exposures) {

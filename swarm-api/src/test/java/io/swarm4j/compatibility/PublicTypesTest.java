@@ -18,8 +18,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the public API with the list in {@code public-types.txt}. Public types can never be
- * removed, so every addition must be visible in a review.
+ * Compares the public types with the list in {@code public-types.txt}, so that every change of them
+ * is visible in a review. Also applies the {@link SurfaceRules} to the documented API.
  */
 class PublicTypesTest {
   private static final Path LIST =
@@ -30,7 +30,7 @@ class PublicTypesTest {
 
   @BeforeAll
   static void read() throws IOException {
-    rules = new SurfaceRules(Surface.of(Released.LATEST), Surface.ofThisBuild(), openNames());
+    rules = new SurfaceRules(Surface.ofDocumentedApi(), Surface.ofThisBuild(), openNames());
   }
 
   /** Returns the types that the manual lists as able to gain constants, subtypes or components. */
@@ -60,8 +60,9 @@ class PublicTypesTest {
     Set<String> listed = qualified(Files.readAllLines(LIST));
     assertThat(listed.stream().filter(each -> !now.contains(each)))
         .as(
-            "Restore these types and members, because programs may use them. A record that has gained a component needs its former constructor. Only if they were never released, delete their lines from %s",
-            LIST)
+            "These types and members are gone. If you have removed them on purpose, commit the new"
+                + " list:%ncp %s %s%n",
+            derived, LIST.toAbsolutePath())
         .isEmpty();
     assertThat(now.stream().filter(each -> !listed.contains(each)))
         .as(
@@ -86,7 +87,7 @@ class PublicTypesTest {
   }
 
   @Test
-  void onlyTypesThatAreOpenToGrowthGrow() {
+  void documentedTypesGrowOnlyIfTheyAreOpenToGrowth() {
     assertThat(rules.growthOfClosedTypes())
         .as(
             "Programs of %s may switch over these types without a default, or match them by a"
@@ -113,15 +114,7 @@ class PublicTypesTest {
   }
 
   @Test
-  void typesThatAreMarkedInternalGainNothing() {
-    assertThat(rules.additionsToInternalTypes())
-        .as(
-            "These would stay for ever. Make them package-private, or move them to a package named internal")
-        .isEmpty();
-  }
-
-  @Test
-  void noNewSignatureNamesAnInternalType() {
+  void noNewSignatureOfADocumentedTypeNamesAnInternalType() {
     assertThat(rules.newExposures())
         .as("Types of packages named internal may change. Move the member to such a package, too")
         .isEmpty();

@@ -16,13 +16,13 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * Gives access to the test resources of a released version, which include its public API, its
- * stored types, and data that it wrote.
+ * Gives access to the test resources of a released version, which are its stored types and data
+ * that it wrote. The latest release also has its documented API and its classes.
  *
  * @param version the version number, which is also the name of the resource directory
  */
 record Released(String version) {
-  static final Released LATEST = new Released("0.11.0");
+  static final Released LATEST = new Released("0.12.0");
 
   static List<Released> all() {
     return List.of(
@@ -36,6 +36,7 @@ record Released(String version) {
         new Released("0.8.0"),
         new Released("0.9.0"),
         new Released("0.10.0"),
+        new Released("0.11.0"),
         LATEST);
   }
 
@@ -87,6 +88,10 @@ record Released(String version) {
 
   static List<Released> sinceLevel11() {
     return sinceLevel(11);
+  }
+
+  static List<Released> sinceLevel12() {
+    return sinceLevel(12);
   }
 
   InputStream open(String name) {

@@ -36,7 +36,7 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.RecordComponentVisitor;
 import org.objectweb.asm.Type;
 
-/** Reads the public types from the class files of this build or of a release. */
+/** Reads the public types from the class files of this build or of the latest release. */
 final class Surface {
   private static final Pattern OWN_CLASS =
       Pattern.compile("io/swarm4j/(?!(.*/)?(internal|shaded)/).*\\.class");
@@ -63,19 +63,20 @@ final class Surface {
     return surface.types();
   }
 
-  static SortedMap<String, PublicType> of(Released release) throws IOException {
+  /** Returns the documented types of the latest release, by name. */
+  static SortedMap<String, PublicType> ofDocumentedApi() throws IOException {
     Surface surface = new Surface();
-    surface.addJar(release.open("api.jar"));
+    surface.addJar(Released.LATEST.open("api.jar"));
     return surface.types();
   }
 
-  void add(byte[] classFile) {
+  private void add(byte[] classFile) {
     ClassFile read = new ClassFile();
     new ClassReader(classFile).accept(read, ClassReader.SKIP_CODE);
     classes.put(read.name, read);
   }
 
-  SortedMap<String, PublicType> types() {
+  private SortedMap<String, PublicType> types() {
     SortedMap<String, PublicType> types = new TreeMap<>();
     for (ClassFile each : classes.values()) {
       if (isVisible(each)) {
@@ -86,7 +87,6 @@ final class Surface {
                 each.name,
                 isGenerated(each) ? Kind.GENERATED : each.kind,
                 isMarkedInternal(each),
-                each.supertypes,
                 each.cases,
                 each.members,
                 each.exposures));

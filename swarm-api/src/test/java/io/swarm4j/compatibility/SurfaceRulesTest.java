@@ -23,7 +23,7 @@ class SurfaceRulesTest {
 
   @BeforeAll
   static void read() throws IOException {
-    whole = Surface.of(new Released("0.3.0"));
+    whole = Surface.ofDocumentedApi();
   }
 
   @Test
@@ -43,38 +43,20 @@ class SurfaceRulesTest {
   }
 
   @Test
-  void aNewMemberOrTypeIsFoundWhereTheTypeOrItsPackageIsMarkedInternal() {
-    remove("store.FeatureGate", "finishUpgrade");
-    remove("Swarm", "knownView");
-    before.remove("io.swarm4j.dispatcher.LocalManagers");
-
-    assertThat(rules().additionsToInternalTypes())
-        .containsExactly(
-            "io.swarm4j.dispatcher.LocalManagers is new",
-            "io.swarm4j.store.FeatureGate gains finishUpgrade(Transaction): void");
-  }
-
-  @Test
-  void theProtocolMayGainMessagesAndComponents() {
-    remove("agent.protocol.ToManager", "io.swarm4j.agent.protocol.ToManager$Goodbye");
-    before.remove("io.swarm4j.agent.protocol.ToManager$Goodbye");
-    remove("agent.protocol.ToManager$Register", "inventory");
-    remove("agent.protocol.ToManager$Register", "new");
+  void anUndocumentedTypeMayGrowAndNameInternalTypes() {
+    before.remove("io.swarm4j.model.StoreObject");
+    before.remove("io.swarm4j.Program");
 
     assertThat(rules().growthOfClosedTypes()).isEmpty();
-    assertThat(rules().additionsToInternalTypes()).isEmpty();
     assertThat(rules().newExposures()).isEmpty();
   }
 
   @Test
-  void anInternalTypeIsFoundInANewSignatureAlsoAsATypeArgument() {
+  void anInternalTypeIsFoundInANewSignature() {
     remove("Program", "spec");
-    remove("network.lb.Balancer", "takeConnections");
 
     assertThat(rules().newExposures())
-        .containsExactly(
-            "io.swarm4j.Program shows one in spec(): ProgramSpec",
-            "io.swarm4j.network.lb.Balancer shows one in takeConnections(boolean): List");
+        .containsExactly("io.swarm4j.Program shows one in spec(): ProgramSpec");
   }
 
   private SurfaceRules rules(String... open) {
@@ -93,7 +75,6 @@ class SurfaceRulesTest {
             type.name(),
             type.kind(),
             type.isMarkedInternal(),
-            type.supertypes(),
             without(type.cases(), part),
             new TreeSet<>(without(type.members(), part)),
             Set.copyOf(without(type.exposures(), part))));

@@ -167,10 +167,6 @@ public final class NodeProgram {
         yield node.init(found, node.initialSettings()).node().toString();
       }
       case "join" -> node.join(words.get(1), words.get(2)).node().toString();
-      case "join-drained" -> {
-        EntryOptions drained = new EntryOptions(null, null, null, Availability.DRAIN);
-        yield node.join(words.get(1), words.get(2), null, drained).node().toString();
-      }
       case "token" -> node.joinToken(NodeRole.valueOf(words.get(1)));
       case "address" -> node.address();
       case "create" -> {

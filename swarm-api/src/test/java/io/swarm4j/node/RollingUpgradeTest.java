@@ -2,7 +2,6 @@ package io.swarm4j.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.testing.Repetitions;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,29 +18,23 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades the nodes of a released version to this build, one by one, while the swarm is in use. No
- * confirmed write may be lost, and the tasks of the other nodes must keep running. The upgraded
+ * Upgrades the nodes of the previous release to this build, one by one, while the swarm is in use.
+ * No confirmed write may be lost, and the tasks of the other nodes must keep running. The upgraded
  * node's own tasks stop with it, because they are its child processes.
  */
 @Timeout(600)
 @Tag("slow")
 class RollingUpgradeTest {
+  private static final String RELEASE = "/io/swarm4j/compatibility/released/0.12.0/program.jar";
   private static final int REPLICAS = 4;
   private static final int WRITES_BEFORE_KILL = 12;
-
-  /**
-   * Under load, version 0.1.0 can fail to form a swarm and leave it half-formed, so the test tries
-   * again.
-   */
-  private static final int TRIES_OF_FIRST_RELEASE = 5;
 
   /**
    * The pause between two writes. Without it, the writes would take the CPU from a starting node.
@@ -66,56 +59,48 @@ class RollingUpgradeTest {
 
   @TempDir Path root;
   private String released;
-  private String options;
 
-  private void assemble(String version, String... names) throws Exception {
-    released = released(version);
+  @BeforeEach
+  void findRelease() throws Exception {
+    released = released();
+  }
+
+  /** Starts a node of the previous release. The names of managers begin with "m". */
+  private void start(String name) throws IOException {
     Path silent = Files.writeString(root.resolve("logback.xml"), "<configuration/>");
     // The long heartbeat period lets an upgraded node return before its tasks are rescheduled.
     // Logging is off.
-    options = "JAVA_TOOL_OPTIONS=-Dheartbeat=10 -Dlogback.configurationFile=" + silent;
-    int tries = 0;
-    while (!isAssembled(root.resolve("try" + ++tries), names)) {
-      assertThat(tries)
-          .as("tries to assemble a swarm")
-          .isLessThan(version.equals("0.1.0") ? TRIES_OF_FIRST_RELEASE : 1);
-      end();
-      managers.clear();
-      workers.clear();
-    }
+    String options = "JAVA_TOOL_OPTIONS=-Dheartbeat=10 -Dlogback.configurationFile=" + silent;
+    (name.startsWith("m") ? managers : workers)
+        .add(
+            new NodeProcess(root, name, "127.0.0.1:0", seconds, List.of("env", options), released));
   }
 
-  private boolean isAssembled(Path folder, String... names) throws IOException {
-    Files.createDirectory(folder);
+  private void assemble(String... names) throws IOException {
     for (String name : names) {
-      (name.startsWith("m") ? managers : workers)
-          .add(
-              new NodeProcess(
-                  folder, name, "127.0.0.1:0", seconds, List.of("env", options), released));
+      start(name);
     }
     all().forEach(NodeProcess::awaitReady);
-    NodeProcess first = managers.get(0);
-    boolean well = first.tryAsk("init").startsWith("OK");
-    for (NodeProcess node : all().subList(1, all().size())) {
-      if (well) {
-        String role = managers.contains(node) ? "MANAGER" : "WORKER";
-        String token = first.tryAsk("token " + role).replaceFirst("^OK ", "");
-        well = node.tryAsk("join " + token + " " + first.ask("address")).startsWith("OK");
-      }
-    }
-    return well
-        && first.tryAsk("create web " + REPLICAS).startsWith("OK")
-        && first.tryAsk("settled web " + REPLICAS).equals("OK true");
+    NodeProcess first = managers.getFirst();
+    first.ask("init");
+    all().stream().skip(1).forEach(this::join);
+    first.ask("create web " + REPLICAS);
+    assertThat(first.ask("settled web " + REPLICAS)).isEqualTo("true");
+  }
+
+  private void join(NodeProcess node) {
+    NodeProcess first = managers.getFirst();
+    String token = first.ask(managers.contains(node) ? "token MANAGER" : "token WORKER");
+    node.ask("join " + token + " " + first.ask("address"));
   }
 
   /**
    * Returns a class path with the release's classes, the test classes and the current libraries.
    */
-  private String released(String version) throws Exception {
-    String resource = "/io/swarm4j/compatibility/released/" + version + "/program.jar";
+  private String released() throws Exception {
     Path jar = root.resolve("program.jar");
-    try (InputStream in = RollingUpgradeTest.class.getResourceAsStream(resource)) {
-      assertThat(in).as("the jar that '.ci/released-jar %s' builds", version).isNotNull();
+    try (InputStream in = RollingUpgradeTest.class.getResourceAsStream(RELEASE)) {
+      assertThat(in).as(RELEASE).isNotNull();
       Files.copy(in, jar);
     }
     String tests =
@@ -190,35 +175,8 @@ class RollingUpgradeTest {
   }
 
   @Test
-  void aNodeThatIsToJoinDrainedStaysOutWhileTheLeaderWouldGiveItTasks() throws Exception {
-    assemble("0.1.0", "m1");
-    NodeProcess first = managers.get(0);
-    String entry = first.ask("token WORKER") + " " + first.ask("address");
-    try (NodeProcess late =
-        new NodeProcess(root, "late", "127.0.0.1:0", seconds, List.of("env", options), today)) {
-      late.awaitReady();
-
-      assertThat(late.tryAsk("join-drained " + entry))
-          .startsWith("ERR this node cannot join with the availability drain: the leader has an");
-      assertThat(sleepers()).noneMatch(late::hasStarted);
-      assertThat(late.tryAsk("join " + entry)).startsWith("OK");
-    }
-  }
-
-  /**
-   * Returns the releases to upgrade from. The default is the newest release, and in the exhaustive
-   * check also the oldest, so that the test does not take longer with each release.
-   */
-  static List<String> releases() {
-    return List.of(
-        System.getProperty("swarm4j.upgrade.from", Repetitions.of("0.11.0", "0.11.0,0.1.0"))
-            .split(","));
-  }
-
-  @ParameterizedTest
-  @MethodSource("releases")
-  void upgradeAndDowngradeLoseNoConfirmedWrite(String version) throws Exception {
-    assemble(version, "m1", "m2", "m3", "w1");
+  void upgradeAndDowngradeLoseNoConfirmedWrite() throws Exception {
+    assemble("m1", "m2", "m3", "w1");
     Thread writer = new Thread(this::write, "writer");
     writer.setDaemon(true);
     writer.start();

@@ -39,7 +39,7 @@ public final class ContainerFaultsCommand implements Callable<Integer> {
 
   @Option(
       names = "--release",
-      description = "Checks a release, such as 0.11.0, instead of this checkout.")
+      description = "Checks the previous release, which is 0.12.0, instead of this checkout.")
   private @Nullable String release;
 
   @Option(

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ContainerRun(Path examples, List<Event> events, @Nullable String release) {
   /** The release with which the sequences of odd seeds begin, so that they include an upgrade. */
-  private static final String FORMER_RELEASE = "0.11.0";
+  private static final String FORMER_RELEASE = "0.12.0";
 
   private static final List<String> RESTARTS = List.of("no", "unless-stopped", "on-failure");
 
