@@ -3,15 +3,11 @@ package io.swarm4j.network.ipam;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.Fault;
-import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
-import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NetworkSpecBuilder;
-import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Subnet;
-import io.swarm4j.model.TaskSpecBuilder;
 import io.swarm4j.network.allocator.AllocatorFixture;
 import io.swarm4j.testing.Feature;
 import java.util.List;
@@ -24,14 +20,6 @@ class ConflictsTest {
 
   private static NetworkSpec network(String name, String subnet) {
     return NetworkSpecBuilder.builder().name(name).pools(List.of(IpPool.of(subnet))).build();
-  }
-
-  private static ServiceSpec fixed(String name, String network, String address) {
-    ServiceSpec spec = ServiceSpec.of(name, "app");
-    return spec.withTask(
-        TaskSpecBuilder.builder(spec.task())
-            .networks(List.of(new NetworkAttachmentSpec(network, List.of(), Ip.parse(address))))
-            .build());
   }
 
   @ParameterizedTest
