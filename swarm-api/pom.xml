@@ -234,6 +234,93 @@
                     implement them.
                   -->
                   <exclude>io.swarm4j.*Builder$With#*()</exclude>
+                  <!--
+                    The remaining exclusions are the deliberate breaks since the previous release. Each needs an upgrade step in the
+                    changelog, and is deleted after the next release.
+                  -->
+                  <exclude>@java.lang.Deprecated</exclude>
+                  <exclude>io.swarm4j.network.ipam.SubnetAllocator#taken()</exclude>
+                  <!-- These queries remain, but have lost their default implementations. -->
+                  <exclude>io.swarm4j.store.State#object(*)</exclude>
+                  <exclude>io.swarm4j.store.State#record(*)</exclude>
+                  <exclude>io.swarm4j.store.State#recordBytes()</exclude>
+                  <exclude>io.swarm4j.store.State#recordCount()</exclude>
+                  <exclude>io.swarm4j.store.State#records(*)</exclude>
+                  <exclude>io.swarm4j.store.State#scope(*)</exclude>
+                  <exclude>io.swarm4j.store.State#scopeNamed(*)</exclude>
+                  <exclude>io.swarm4j.store.State#scopes()</exclude>
+                  <exclude>io.swarm4j.store.State#volume(*)</exclude>
+                  <exclude>io.swarm4j.store.State#volumes()</exclude>
+                  <exclude>io.swarm4j.store.State#volumesClaimed(*,*)</exclude>
+                  <!-- These are former constructors of records, and former factories of their builders. Each star stands for one parameter. -->
+                  <exclude>io.swarm4j.PortProblem#PortProblem(*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.ServiceHealth#ServiceHealth(*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.ServiceHealth#ServiceHealth(*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.ServiceHealth#ServiceHealth(*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.Stacks$Deployment#Stacks$Deployment(*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.WorkerStatus#WorkerStatus(*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.WorkerStatus$Run#WorkerStatus$Run(*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.agent.Container$Exit#Container$Exit(*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.agent.ExecSpec#ExecSpec(*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.agent.TaskContext#TaskContext(*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.agent.TaskContext#TaskContext(*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.agent.TaskContext#TaskContext(*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.compose.ExternalReference#ExternalReference(*,*,*)</exclude>
+                  <exclude>io.swarm4j.engine.http.HttpLimits#HttpLimits(*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.Cluster#Cluster(*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.Cluster#Cluster(*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.Cluster#Cluster(*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.Cluster#Cluster(*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.ClusterSpec#ClusterSpec(*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.ClusterSpec#ClusterSpec(*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.ClusterSpec#ClusterSpec(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.ClusterSpec#ClusterSpec(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.ClusterSpecBuilder#ClusterSpec(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.ClusterSpecBuilder#ClusterSpec(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.Constraint#Constraint(*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.ContainerSpec#ContainerSpec(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.ContainerSpec#ContainerSpec(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.ContainerSpecBuilder#ContainerSpec(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.JobPolicy#JobPolicy(*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.JobPolicyBuilder#JobPolicy(*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.JobRun#JobRun(*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.Meta#Meta(*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.Mount#Mount(*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.MovePolicy#MovePolicy(*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.Network#Network(*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.Node#Node(*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.NodeDescription#NodeDescription(*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.NodeDescription#NodeDescription(*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.NodeDescription#NodeDescription(*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.NodeDescription#NodeDescription(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.NodeDescriptionBuilder#NodeDescription(*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.NodeDescriptionBuilder#NodeDescription(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.Scope#Scope(*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.ScopePolicy#ScopePolicy(*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.Service#Service(*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.Service#Service(*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.Service#Service(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.ServiceBuilder#Service(*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.ServiceBuilder#Service(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.ServiceSpec#ServiceSpec(*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.Task#Task(*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.TaskStatus#TaskStatus(*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.TaskStatus#TaskStatus(*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.TaskStatusBuilder#TaskStatus(*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.TaskStatusBuilder#TaskStatus(*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.TaskStatus$ContainerStatus#TaskStatus$ContainerStatus(*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.TaskStatus$ContainerStatus#TaskStatus$ContainerStatus(*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.TaskStatus$ContainerStatus#TaskStatus$ContainerStatus(*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.TaskStatus$ContainerStatus#TaskStatus$ContainerStatus(*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.UpdatePolicy#UpdatePolicy(*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.UpdatePolicyBuilder#UpdatePolicy(*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.Volume#Volume(*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.network.dataplane.ClosedPort#ClosedPort(*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.network.ipam.SubnetAllocator$Clash#SubnetAllocator$Clash(*,*,*)</exclude>
+                  <exclude>io.swarm4j.scheduler.Explanation#Explanation(*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.spring.SwarmProperties#SwarmProperties(*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.store.StoreCounts#StoreCounts(*,*,*)</exclude>
+                  <exclude>io.swarm4j.store.StoreCounts#StoreCounts(*,*,*,*)</exclude>
                 </excludes>
                 <ignoreMissingClasses>true</ignoreMissingClasses>
                 <onlyModified>true</onlyModified>
