@@ -66,7 +66,8 @@ module io.swarm4j.core {
   exports io.swarm4j.orchestrator.internal to
       io.swarm4j,
       io.swarm4j.node,
-      io.swarm4j.scheduler;
+      io.swarm4j.scheduler,
+      io.swarm4j.server;
   exports io.swarm4j.security.internal to
       io.swarm4j.engine,
       io.swarm4j.node,

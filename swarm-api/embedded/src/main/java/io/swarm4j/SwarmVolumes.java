@@ -56,8 +56,7 @@ public interface SwarmVolumes {
    *
    * @param volume the id, name, {@code name@node} or unique id prefix of the volume
    * @throws io.swarm4j.model.NotFoundException if there is no such volume
-   * @throws io.swarm4j.model.ConflictException if a task uses the volume, or if an earlier version
-   *     created the swarm and {@link Swarm#finishUpgrade} has not been called yet
+   * @throws io.swarm4j.model.ConflictException if a task uses the volume
    */
   void release(String volume);
 

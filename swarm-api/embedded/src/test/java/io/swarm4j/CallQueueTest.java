@@ -203,16 +203,6 @@ class CallQueueTest {
   }
 
   @Test
-  void belowFeatureLevelFiveACallWaitsInItsOwnProcess() {
-    managers.write(tx -> tx.put(tx.cluster().withFeatureLevel(4)));
-    var _ = call(leader, "a", LONG);
-    time.advance(Duration.ofMinutes(10));
-
-    assertThat(drain()).containsExactly("first", "a");
-    assertThat(leader.view().cluster().featureLevel()).isEqualTo(4);
-  }
-
-  @Test
   void aLaggingFollowerLearnsThatAKeyIsTaken() {
     leader.jobs().enqueue("work", Map.of("who", "a"), null, "k");
 

@@ -91,7 +91,7 @@ class ImagePlacementTest {
   }
 
   @Test
-  void aNodeOfAnEarlierVersionTakesEveryImage() {
+  void aNodeThatHasNotReportedItsImagesTakesEveryImage() {
     offer("m1", null);
 
     sim.services().create(spec("replicated", "orders"));

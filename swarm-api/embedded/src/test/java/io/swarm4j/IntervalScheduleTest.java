@@ -3,7 +3,6 @@ package io.swarm4j;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.ServiceSpec;
@@ -96,11 +95,5 @@ class IntervalScheduleTest {
   void aMalformedIntervalIsRefusedWithAnExample(String schedule) {
     assertThatThrownBy(() -> JobSchedule.of(schedule))
         .hasMessageContainingAll(schedule, "@every 90s");
-  }
-
-  @Test
-  void anIntervalIsRefusedDuringAnUpgrade() {
-    assertThat(CronCalendar.faults(JobSchedule.of("@every 5s"), 6).toString())
-        .contains("finish the upgrade");
   }
 }

@@ -8,6 +8,7 @@ import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.internal.workers.Declaration;
 import io.swarm4j.internal.workers.WorkerSpecs;
 import io.swarm4j.model.ConfigSpec;
+import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.NetworkSpec;
@@ -350,7 +351,8 @@ class LaggingFollowerTest {
         s -> s.volumes().accept("data@w1", "m1"),
         () -> leader.volumes().release("data@m1"));
     row("Swarm.update", s -> limitHistory(s, 7), () -> limitHistory(leader, 3));
-    Runnable older = () -> managers.write(tx -> tx.put(tx.cluster().withFeatureLevel(3)));
+    Runnable older =
+        () -> managers.write(tx -> tx.put(tx.cluster().withFeatureLevel(FeatureLevel.OLDEST)));
     row("Swarm.finishUpgrade", Swarm::finishUpgrade, older);
   }
 

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -48,10 +47,6 @@ class LostAnswersTest {
   @AfterEach
   void close() throws Exception {
     managers.close();
-  }
-
-  private void stayAtLevel(int level) {
-    managers.write(tx -> tx.put(tx.cluster().withFeatureLevel(level)));
   }
 
   private <T> CompletableFuture<T> loseAnswerOf(Supplier<CompletionStage<T>> call) {
@@ -89,10 +84,8 @@ class LostAnswersTest {
         .withMessageStartingWith("outcome unknown");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {4, 5})
-  void aRunIsStartedOnceAndItsCallerLearnsItsNumber(int level) {
-    stayAtLevel(level);
+  @Test
+  void aRunIsStartedOnceAndItsCallerLearnsItsNumber() {
     var run = loseAnswerOf(() -> follower.jobs().runAsync("pay", Map.of()));
     displaceFirstRun();
 
@@ -102,22 +95,9 @@ class LostAnswersTest {
     assertThat(runs()).isEqualTo(2);
   }
 
-  @Test
-  void aRunWithoutAReceiptHasAnUnknownOutcome() {
-    stayAtLevel(3);
-    var run = loseAnswerOf(() -> follower.jobs().runAsync("pay", Map.of()));
-    displaceFirstRun();
-
-    healBySnapshot();
-
-    assertUnknown(run);
-    assertThat(runs()).isEqualTo(2);
-  }
-
   @ParameterizedTest
-  @CsvSource({"3, 10", "4, 10", "5, 10", "3, 600", "4, 600", "5, 600"})
-  void aCallWhoseRunIsForgottenDoesNotRunAgain(int level, int secondsLost) {
-    stayAtLevel(level);
+  @ValueSource(ints = {10, 600})
+  void aCallWhoseRunIsForgottenDoesNotRunAgain(int secondsLost) {
     var call = loseAnswerOf(() -> follower.jobs().callAsync("pay", Map.of(), LONG));
     displaceFirstRun();
     time.advance(Duration.ofSeconds(secondsLost));

@@ -1,11 +1,11 @@
 package io.swarm4j;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceBuilder;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.ImageLabels;
 import java.util.List;
@@ -39,10 +39,6 @@ class RepositoryCheckTest {
             patterns.isEmpty()
                 ? ScopePolicy.NONE
                 : ScopePolicy.NONE.withImages(patterns.split(" ")));
-  }
-
-  private void setLevel(int level) {
-    sim.cluster().join(sim.cluster().submit(tx -> tx.put(tx.cluster().withFeatureLevel(level))));
   }
 
   private static boolean isChecked(Service service) {
@@ -122,16 +118,16 @@ class RepositoryCheckTest {
   }
 
   @Test
-  void theCheckBeginsWithTheFirstUpdateAtItsFeatureLevel() {
+  void theCheckOfAServiceThatWasStoredWithoutItBeginsWithItsFirstUpdate() {
     start("library/*", PROFILE);
-    setLevel(ImageLabels.LEVEL - 1);
+    Service web = services.create(WEB);
+    ServiceSpec unchecked = ImageLabels.withCheck(web.spec(), false);
+    sim.cluster()
+        .join(
+            sim.cluster()
+                .submit(tx ->
+                    tx.put(ServiceBuilder.builder(tx.service(web.id())).spec(unchecked).build())));
 
-    assertThat(isChecked(services.create(WEB))).isFalse();
-    assertThatThrownBy(() -> services.apply(ImageLabels.withCheck(WEB, true)))
-        .hasMessageContaining("restricted profile");
-    assertThat(sim.swarm().view().cluster().featureLevel()).isEqualTo(ImageLabels.LEVEL - 1);
-
-    setLevel(ImageLabels.LEVEL);
     assertThat(services.apply(WEB).specVersion()).isEqualTo(1);
     assertThat(isChecked(services.apply(WEB.withEnv("A", "1")))).isTrue();
   }

@@ -7,7 +7,6 @@ import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.internal.admission.ReferenceWarnings;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.DisconnectPolicy;
-import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.NetworkSpec;
@@ -23,7 +22,6 @@ import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.sim.InjectedFault;
-import io.swarm4j.sim.SimulatedCluster;
 import io.swarm4j.sim.SimulatedImage;
 import io.swarm4j.sim.SimulatedRuntime;
 import io.swarm4j.store.View;
@@ -389,28 +387,6 @@ class SingleWriterTest {
     assertThat(sim.running("standby")).isEmpty();
   }
 
-  @ParameterizedTest
-  @CsvSource({"swarm4j.storage.single-writer, /data", "swarm4j.on-disconnect, keep"})
-  void theLabelsAreRefusedWhileANodeWouldIgnoreThem(String label, String value) {
-    ServiceSpec spec = plain("db", BIND).withLabel(label, value);
-    describeWorkerAtLevel(7);
-    assertThatThrownBy(() -> swarm.services().create(spec)).hasMessageContainingAll(label, "w1");
-
-    describeWorkerAtLevel(8);
-    create(spec);
-    assertThat(sim.cluster().view().cluster().featureLevel()).isEqualTo(8);
-  }
-
-  private void describeWorkerAtLevel(int level) {
-    SimulatedCluster cluster = sim.cluster();
-    cluster.join(
-        cluster.submit(tx -> {
-          Node worker = tx.node(cluster.node("w1"));
-          tx.put(worker.withDescription(worker.description().withFeatureLevel(level)));
-          return tx.put(tx.cluster().withFeatureLevel(7));
-        }));
-  }
-
   @Test
   void thePlanWarnsOnlyOfAnUnfencedWriterOfASharedVolume() {
     assertThat(swarm.services().plan(plain("db", PLUGIN)).toString()).contains("may keep writing");
@@ -420,22 +396,12 @@ class SingleWriterTest {
         .doesNotContain("may keep writing");
   }
 
-  private void setLevel(int level) {
-    sim.cluster().join(sim.cluster().submit(tx -> tx.put(tx.cluster().withFeatureLevel(level))));
-  }
-
-  private int level() {
-    return sim.cluster().view().cluster().featureLevel();
-  }
-
   private static ServiceSpec onWorkers(ServiceSpec spec) {
     return spec.withConstraint("node.role==worker");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {8, 9})
-  void aWaitingJobWithANetworkSaysWhyAndStartsWhenTheStorageIsFree(int level) {
-    setLevel(level);
+  @Test
+  void aWaitingJobWithANetworkSaysWhyAndStartsWhenTheStorageIsFree() {
     swarm.networks().create(NetworkSpec.overlay("back"));
     create(writer("db", BIND));
     create(
@@ -446,13 +412,11 @@ class SingleWriterTest {
 
     TaskStatus waiting = swarm.services().tasks("job").get(0).status();
     assertThat(waiting.err()).startsWith("its storage allows one writer, and belongs to db.1");
-    assertThat(waiting.reason())
-        .isInstanceOf(level == 8 ? Reason.AwaitingPredecessor.class : Reason.AwaitingStorage.class);
+    assertThat(waiting.reason()).isInstanceOf(Reason.AwaitingStorage.class);
 
     swarm.services().scale("db", 0);
     settle();
     assertThat(swarm.services().explain("job").completed()).isOne();
-    assertThat(level()).isEqualTo(level);
   }
 
   @ParameterizedTest
@@ -523,12 +487,11 @@ class SingleWriterTest {
     running("import");
   }
 
-  @ParameterizedTest
-  @CsvSource({"8, false", "9, false", "8, true"})
-  void aRollbackAndAnElectionDoNotShortenTheWaitForAStoppingWriter(int level, boolean upgrades) {
+  @Test
+  void aRollbackAndAnElectionDoNotShortenTheWaitForAStoppingWriter() {
     sim.cluster()
         .join(sim.cluster().submit(tx -> tx.put(tx.cluster().withSpec(ClusterSpec.DEFAULT))));
-    setLevel(level);
+
     create(onWorkers(writer("db", BIND)));
     Task first = running("db");
     swarm
@@ -543,9 +506,7 @@ class SingleWriterTest {
     sim.pass(Duration.ofSeconds(15));
     sim.cluster().kill(machineOf(first));
     swarm.services().rollback("db");
-    if (upgrades) {
-      swarm.finishUpgrade();
-    }
+
     sim.cluster().deposeLeader();
 
     sim.pass(Duration.ofMinutes(4));
@@ -554,7 +515,7 @@ class SingleWriterTest {
 
     sim.pass(Duration.ofMinutes(3));
     assertThat(running("db").id()).isNotEqualTo(first.id());
-    assertThat(level()).isEqualTo(upgrades ? FeatureLevel.LATEST : level);
+
     assertThat(sim.cluster().view().records("swarm4j.task-grant")).isEmpty();
   }
 
@@ -590,25 +551,6 @@ class SingleWriterTest {
 
     assertThat(machineOf(running("db"))).isNotEqualTo(first);
     assertThat(swarm.services().explain("db").problems()).isEmpty();
-  }
-
-  @Test
-  void theUpgradeGivesALabelledVolumeTheHomeThatHasItsNewestData() {
-    setLevel(8);
-    create(onWorkers(plain("db", LOCAL)).withLabel(LOCAL_DATA, "requires"));
-    String former = machineOf(running("db"));
-    swarm.services().update("db", spec -> spec.withLabel(LABEL, "/data"));
-    swarm.nodes().update(former, spec -> spec.withAvailability(Node.Availability.DRAIN));
-    settle();
-    sim.cluster().heal();
-    Task moved = running("db");
-    assertThat(machineOf(moved)).isNotEqualTo(former);
-
-    swarm.finishUpgrade();
-    settle();
-
-    assertThat(running("db").id()).isEqualTo(moved.id());
-    assertThat(swarm.volumes().list()).extracting(Volume::home).containsExactly(moved.nodeId());
   }
 
   @Test

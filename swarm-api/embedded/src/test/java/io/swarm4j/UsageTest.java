@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.HealthCheck;
-import io.swarm4j.model.Node;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.Service;
@@ -174,34 +173,6 @@ class UsageTest {
     sim.pass(Duration.ofMinutes(1));
     assertThat(swarm.view().tasks()).isEmpty();
     assertThat(cpu()).isEqualTo(last);
-  }
-
-  @Test
-  void duringAnUpgradeOlderNodesAreMissingAndNothingIsStored() {
-    run(swarm, busy("old", 1).withConstraint("node.hostname==w1"));
-    run(swarm, busy("new", 1).withConstraint("node.hostname==w2"));
-    sim.pass(Duration.ofSeconds(10));
-    Node old = swarm.nodes().get("w1");
-    sim.cluster()
-        .join(
-            sim.cluster()
-                .submit(tx -> {
-                  tx.put(old.withDescription(old.description().withFeatureLevel(2)));
-                  return tx.put(tx.cluster().withFeatureLevel(2));
-                }));
-
-    UsageReport report = swarm.usage();
-    swarm.services().remove("new");
-    sim.pass(Duration.ofMinutes(2));
-
-    assertThat(report.missing())
-        .extracting(UsageReport.Missing::reason)
-        .containsExactly("node w1 runs a release before 0.3.0, which reports no usage");
-    assertThatThrownBy(() -> swarm.services().connect("old", 80))
-        .hasMessageContaining("a release before 0.3.0");
-    assertThat(cpu()).isPositive().isGreaterThanOrEqualTo(report.total().cpu());
-    assertThat(swarm.view().cluster().featureLevel()).isEqualTo(2);
-    assertThat(StoredKind.usageAccounts(swarm.view())).isEmpty();
   }
 
   @Test

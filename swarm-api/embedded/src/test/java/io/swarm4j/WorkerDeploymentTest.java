@@ -4,18 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.internal.workers.Declaration;
+import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
-import io.swarm4j.model.Scope;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.sim.SimulatedImage;
 import io.swarm4j.store.View;
-import io.swarm4j.volume.internal.PendingDeletions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -99,44 +98,18 @@ class WorkerDeploymentTest {
         .job("charge", List.copyOf(call.keySet()), run -> "");
   }
 
-  private void setLevel(int level) {
-    sim.cluster().join(sim.cluster().submit(tx -> tx.put(tx.cluster().withFeatureLevel(level))));
-  }
-
-  private int level() {
-    return swarm.view().cluster().featureLevel();
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {3, 7, 8})
-  void deploymentsOfTheApplicationLeaveTheFeatureLevelAlone(int level) {
+  @Test
+  void deploymentsOfTheApplicationLeaveTheFeatureLevelAlone() {
     start(1, report("1.0", "0 0 * * *"));
-    setLevel(level);
+    sim.cluster()
+        .join(
+            sim.cluster().submit(tx -> tx.put(tx.cluster().withFeatureLevel(FeatureLevel.OLDEST))));
 
     deploy(report("1.1", "* * * * *").job("charge", List.of("amount"), call -> ""));
 
     assertThat(swarm.jobs().call("charge", OLD_CALL, SETTLE)).isEmpty();
     assertThat(reports()).isPositive();
-    assertThat(level()).isEqualTo(level);
-  }
-
-  @Test
-  void anOperationRaisesTheFeatureLevelOnlyAsFarAsItNeeds() {
-    start(1, report("1.0", "0 0 * * *"));
-    setLevel(6);
-
-    deploy(report("1.1", "@every 1m"));
-    assertThat(level()).isEqualTo(7);
-    swarm.workers().pause("report");
-    assertThat(level()).isEqualTo(8);
-    sim.cluster()
-        .join(
-            sim.cluster()
-                .submit(tx -> {
-                  PendingDeletions.add(tx, sim.cluster().node("m1"), Scope.DEFAULT, "data");
-                  return true;
-                }));
-    assertThat(level()).isEqualTo(8);
+    assertThat(swarm.view().cluster().featureLevel()).isEqualTo(FeatureLevel.OLDEST);
   }
 
   private int reports() {
@@ -366,9 +339,9 @@ class WorkerDeploymentTest {
   void requestsOutlastAPauseAndBuildsThatLackTheirJobOrTheirParameters() {
     start(1, charge(OLD_CALL));
     swarm.workers().pause("charge");
-    setLevel(9);
+
     swarm.jobs().enqueue("charge", OLD_CALL);
-    assertThat(level()).isEqualTo(10);
+
     assertThat(swarm.jobs().queues().get(0).problem()).contains("paused");
 
     deploy(report("1.1", "0 0 * * *"));
@@ -409,17 +382,5 @@ class WorkerDeploymentTest {
     powerOn("m3", charge(NEW_CALL));
     sim.pass(SETTLE);
     assertThat(swarm.jobs().queues()).isEmpty();
-  }
-
-  @Test
-  void theFirstRequestNamesTheMembersThatKeepTheLevelFromRising() {
-    start(1, charge(OLD_CALL));
-    setLevel(9);
-    sim.cluster().powerOff("m3", false);
-    sim.pass(SETTLE);
-
-    assertThatThrownBy(() -> swarm.jobs().enqueue("charge", OLD_CALL))
-        .hasMessageContainingAll("feature level 10", "m3");
-    assertThat(level()).isEqualTo(9);
   }
 }

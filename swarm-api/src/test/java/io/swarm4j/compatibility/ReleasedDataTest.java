@@ -66,9 +66,7 @@ class ReleasedDataTest {
           .isEqualTo("a=b".getBytes(UTF_8));
       assertThat(swarm.networks().get("back").spec().driver()).isEqualTo("overlay");
       assertThat(swarm.nodes().list()).hasSize(managers + 1);
-      assertThat(swarm.view().cluster().featureLevel())
-          .as("the released version could still read it")
-          .isEqualTo(released.featureLevel());
+      assertThat(swarm.view().cluster().featureLevel()).isEqualTo(FeatureLevel.OLDEST);
       assertThat(swarm.finishUpgrade().featureLevel()).isEqualTo(FeatureLevel.LATEST);
       assertThat(swarm.nodes().get("w1").spec().labels()).isEqualTo(Map.of("zone", "a"));
     }
@@ -145,7 +143,7 @@ class ReleasedDataTest {
   private void assertHasEverything(SwarmNode manager, boolean workerRuns) throws IOException {
     Swarm swarm = manager.swarm();
     assertThat(swarm.await(ReleasedDataTest::isRead, LIMIT)).as("the log is read").isTrue();
-    assertThat(swarm.view().cluster().featureLevel()).isEqualTo(released.featureLevel());
+    assertThat(swarm.view().cluster().featureLevel()).isEqualTo(FeatureLevel.OLDEST);
     Service web = swarm.services().get("web");
     assertThat(web.spec().labels()).isEqualTo(Map.of("team", "é"));
     assertThat(web.spec().effectiveUpdate().parallelism()).isEqualTo(2);

@@ -8,6 +8,7 @@ import io.swarm4j.Autoscaler;
 import io.swarm4j.Records;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Hold;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.JobRun;
@@ -64,9 +65,7 @@ class ReleasedPlatformTest {
       assertSlotsReturnToTheirVolumes(swarm);
       assertTheHeldReleaseContinues(swarm);
       assertOwnedObjectsGoWithTheirRecord(swarm);
-      assertThat(swarm.view().cluster().featureLevel())
-          .as("the release can still read it")
-          .isEqualTo(released.featureLevel());
+      assertThat(swarm.view().cluster().featureLevel()).isEqualTo(FeatureLevel.OLDEST);
     }
   }
 

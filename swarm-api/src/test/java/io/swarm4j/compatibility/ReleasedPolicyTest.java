@@ -3,6 +3,7 @@ package io.swarm4j.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Swarm;
+import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ScopeQuota;
@@ -52,9 +53,7 @@ class ReleasedPolicyTest {
       swarm.services().apply(ABORTED);
 
       assertThat(swarm.services().get("shop").spec().task().container().image()).isEqualTo("web:1");
-      assertThat(swarm.view().cluster().featureLevel())
-          .as("the release can still read the data")
-          .isEqualTo(released.featureLevel());
+      assertThat(swarm.view().cluster().featureLevel()).isEqualTo(FeatureLevel.OLDEST);
     }
   }
 

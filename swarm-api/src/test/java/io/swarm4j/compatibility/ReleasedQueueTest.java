@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.JobRequest;
 import io.swarm4j.Swarm;
 import io.swarm4j.Workers;
+import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.JobRun;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +46,7 @@ class ReleasedQueueTest {
 
     try (Swarm swarm = start(managers, directory.resolve("swarm"))) {
       swarm.services().awaitConverged("mail", PATIENCE);
-      assertThat(swarm.view().cluster().featureLevel()).isEqualTo(released.featureLevel());
+      assertThat(swarm.view().cluster().featureLevel()).isEqualTo(FeatureLevel.OLDEST);
       assertThat(swarm.jobs().runs("mail"))
           .extracting(JobRun::state)
           .containsExactly(JobRun.State.COMPLETED);

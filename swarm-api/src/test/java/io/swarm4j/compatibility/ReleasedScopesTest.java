@@ -27,8 +27,7 @@ class ReleasedScopesTest {
 
   @ParameterizedTest
   @MethodSource("io.swarm4j.compatibility.Released#beforeLevel3")
-  void firstScopeRaisesTheFeatureLevelAndSeesNoExistingServices(Released released)
-      throws Exception {
+  void theFirstScopeSeesNoExistingServices(Released released) throws Exception {
     released.unpack("embedded-1", directory);
     try (Swarm swarm =
         Swarm.builder()
@@ -39,11 +38,9 @@ class ReleasedScopesTest {
             .start()) {
       List<Service> stored = swarm.services().list();
       assertThat(swarm.view().objects()).extracting(StoreObject::scope).containsOnly("");
-      assertThat(swarm.view().cluster().featureLevel()).isLessThan(3);
 
       Swarm acme = swarm.scopes().create("acme", ScopeQuota.NONE);
 
-      assertThat(swarm.view().cluster().featureLevel()).isEqualTo(3);
       assertThat(acme.services().list()).isEmpty();
       String name = stored.get(0).name();
       acme.services().create(ServiceSpec.of(name, "web"));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ConfigSpec;
+import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.SlotKey;
@@ -40,7 +41,7 @@ class ReleasedSlotsTest {
       swarm.services().scale("db", 1);
       swarm.services().awaitConverged("db", Duration.ofSeconds(60));
 
-      assertThat(swarm.view().cluster().featureLevel()).isEqualTo(released.featureLevel());
+      assertThat(swarm.view().cluster().featureLevel()).isEqualTo(FeatureLevel.OLDEST);
       assertThat(
               List.of(
                   swarm.networks().get("back").id(),

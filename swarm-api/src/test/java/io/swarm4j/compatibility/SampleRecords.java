@@ -176,7 +176,7 @@ final class SampleRecords {
   }
 
   private void writeReceipts() {
-    RequestReceipts.store(tx, RequestReceipts.of("acme", 0x3f9a));
+    tx.put(RequestReceipts.of("acme", 0x3f9a));
     tx.put(StoredRecord.of("acme", RequestReceipts.OF_REQUESTS, "order-1", Payload.of("hash")));
     RequestReceipts.advanceHorizon(tx, 0x0102030405L);
   }

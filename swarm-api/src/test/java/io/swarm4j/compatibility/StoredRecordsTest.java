@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.internal.RecordKind;
@@ -35,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StoredRecordsTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern ROW =
-      Pattern.compile("(?m)^\\| `(swarm4j\\.[a-z.-]+)[^|]*\\| (\\d+) \\|.*\\| `(\\w+)`[^|]*\\|$");
+      Pattern.compile("(?m)^\\| `(swarm4j\\.[a-z.-]+)[^|]*\\|.*\\| `(\\w+)`[^|]*\\|$");
 
   /** The class that declares each kind. */
   private static final Map<RecordKind<?>, Class<?>> OWNERS = new LinkedHashMap<>();
@@ -119,19 +118,13 @@ class StoredRecordsTest {
   }
 
   @Test
-  void thePageOnFormatsListsEachKindWithItsLevelAndOwner() throws IOException {
+  void thePageOnFormatsListsEachKindWithItsOwner() throws IOException {
     String page = Files.readString(ROOT.resolve("docs/contributors/formats.md"));
     List<String> declared = new ArrayList<>();
-    OWNERS.forEach((kind, owner) ->
-        declared.add(kind.name() + " " + kind.level() + " " + owner.getSimpleName()));
+    OWNERS.forEach((kind, owner) -> declared.add(kind.name() + " " + owner.getSimpleName()));
 
-    assertThat(
-            ROW.matcher(page)
-                .results()
-                .map(row -> row.group(1) + " " + row.group(2) + " " + row.group(3)))
+    assertThat(ROW.matcher(page).results().map(row -> row.group(1) + " " + row.group(2)))
         .containsExactlyInAnyOrderElementsOf(declared);
-    assertThat(OWNERS.keySet())
-        .allSatisfy(kind -> assertThat(kind.level()).isBetween(3, FeatureLevel.LATEST));
   }
 
   @ParameterizedTest

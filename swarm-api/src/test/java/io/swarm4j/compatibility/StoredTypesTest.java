@@ -79,9 +79,12 @@ class StoredTypesTest {
 
   @ParameterizedTest
   @MethodSource("io.swarm4j.compatibility.Released#all")
-  void aReleaseAndThisVersionReadEachOther(Released release) throws IOException {
+  void thisVersionReadsEachReleaseAndThePreviousReleaseReadsThisVersion(Released release)
+      throws IOException {
     Schema before = Schema.parse(release.text("stored-types.txt"));
-    assertThat(SchemaChanges.breaks(before, release.featureLevel(), code))
+    // An earlier release never reads what this version adds, so its additions need no level.
+    int level = release.equals(Released.LATEST) ? release.featureLevel() : 0;
+    assertThat(SchemaChanges.breaks(before, level, code))
         .as("what version %s and this one cannot read of each other", release.version())
         .isEmpty();
   }

@@ -421,14 +421,9 @@ final class ManagerConnection {
     return originStamp.plus(origin.until(time));
   }
 
-  /**
-   * Returns the time at which the acknowledged heartbeat was sent. A leader of version 0.2.0 does
-   * not echo that time, so the time of the oldest unanswered heartbeat is used instead.
-   */
+  /** Returns the time at which the acknowledged heartbeat was sent. */
   private MonotonicTime sentAt(ToNode.HeartbeatHeard answer) {
-    return answer.sent() == null
-        ? firstUnansweredAt
-        : origin.plus(Duration.between(originStamp, answer.sent()));
+    return origin.plus(Duration.between(originStamp, Objects.requireNonNull(answer.sent())));
   }
 
   private void registered(ToNode.Registered registered) {

@@ -246,10 +246,7 @@ final class TaskRun {
         then(running.start(), this::found);
       } else {
         watch(running);
-        if (known.container().localVolumes() == null
-            && FenceLabels.isSingleWriter(latest.service())) {
-          then(running.start(), this::foundVolumes);
-        }
+
         if (running instanceof VolumeUser
             && !latest.service().task().container().mounts().isEmpty()) {
           var _ = running.start().thenAcceptAsync(this::foundImageVolumes, loop);
@@ -279,7 +276,10 @@ final class TaskRun {
     }
   }
 
-  /** Reports the image's volumes if the leader lacks them, as it does below their feature level. */
+  /**
+   * Reports the image's volumes if the leader lacks them, as it does for a task that was stored
+   * before version 0.11.0.
+   */
   private void foundImageVolumes(@Nullable ContainerStatus running) {
     ContainerStatus known = status.container();
     ContainerStatus stored = assignment().task().status().container();
@@ -290,14 +290,6 @@ final class TaskRun {
         && !stored.imageVolumes().equals(running.imageVolumes())
         && !running.imageVolumes().isEmpty()) {
       report(status.withContainer(known.withImageVolumes(running.imageVolumes())));
-    }
-  }
-
-  /** Reports the local volumes of a single writer that an earlier version has started. */
-  private void foundVolumes(ContainerStatus running) {
-    ContainerStatus known = status.container();
-    if (known != null && !isOver()) {
-      report(status.withContainer(known.withLocalVolumes(running.localVolumes())));
     }
   }
 

@@ -19,7 +19,6 @@ import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.volume.internal.PendingDeletions;
-import io.swarm4j.volume.internal.VolumeCopies;
 import io.swarm4j.volume.internal.VolumeFeed;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -77,9 +76,7 @@ final class AssignmentRouter {
         all.add(assignment(session, view, held ? task.withDesiredState(TaskState.RUNNING) : task));
       }
     }
-    if (VolumeCopies.areTracked(view)) {
-      volumes.begin(view, session.manifests);
-    }
+    volumes.begin(view, session.manifests);
     session.sendAll(all);
   }
 
@@ -257,7 +254,7 @@ final class AssignmentRouter {
    * Sends the current assignment of a task to its node again. Does nothing while the order to stop
    * the task is being delayed so that the task's connections can drain.
    */
-  void resend(TaskId id) {
+  private void resend(TaskId id) {
     Task task = store.view().task(id);
     if (!withdrawing.contains(id) && task != null && task.nodeId() != null) {
       Session session = sessions.of(task.nodeId());

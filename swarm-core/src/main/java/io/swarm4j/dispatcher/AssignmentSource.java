@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * stateless, and {@link AssignmentRouter} calls it on the manager's loop.
  */
 final class AssignmentSource {
-  private static final int RUN_KEY_LEVEL = 5;
 
   private AssignmentSource() {}
 
@@ -95,13 +94,8 @@ final class AssignmentSource {
     ContainerSpec container = spec.task().container();
     Map<String, String> env = new TreeMap<>(container.env());
     env.putAll(parameters);
-    // Passes the start time of the job run to the task, but only from feature level 5 on. The start
-    // time is part of the run's idempotency key. Below that level, a manager of an earlier version
-    // could become the leader and omit the time. Two attempts of the same run would then have
-    // different keys.
-    if (run != null
-        && WorkerLabels.isWorker(spec)
-        && view.cluster().featureLevel() >= RUN_KEY_LEVEL) {
+    // The start time is part of the run's idempotency key.
+    if (run != null && WorkerLabels.isWorker(spec)) {
       env.put(JobVariables.STARTED, run.startedAt().toString());
     }
     return spec.withTask(spec.task().withContainer(container.withEnv(env)));

@@ -345,15 +345,7 @@ public final class Dispatcher implements Reconciler {
       // possibly after a restart. The node will report all its tasks again.
       return;
     }
-    for (ToManager.TaskReport task : report.tasks()) {
-      if (leases.claim(session, task.task()) && !task.status().state().isTerminal()) {
-        // Sends the assignment again, because this session has just become the holder of the task's
-        // lease and may now run the task. This is needed for agents of version 0.2.0. They do not
-        // list their tasks when they register, so they claim a lease only when they report the
-        // task's status.
-        router.resend(task.task());
-      }
-    }
+
     List<Sample> usage = report.sequence() > session.lastReport ? report.usage() : List.of();
     session.lastReport = Math.max(session.lastReport, report.sequence());
     writes

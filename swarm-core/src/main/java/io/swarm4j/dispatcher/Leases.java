@@ -185,23 +185,20 @@ final class Leases {
    * Makes an agent's session the holder of a task's lease, which is the time-limited permission to
    * run the task. Does nothing if the lease has expired or belongs to another node.
    *
-   * <p>This is called when the agent lists the task in its registration or in a status report. Only
-   * the agent process that received the task can list it.
-   *
-   * @return whether this call has made the session the holder of the lease
+   * <p>This is called when the agent lists the task in its registration. Only the agent process
+   * that received the task can list it.
    */
-  boolean claim(Session session, TaskId task) {
+  void claim(Session session, TaskId task) {
     Lease lease = leases.get(task);
     if (lease == null
         || lease.expired
         || lease.holder == session
         || !session.node.equals(lease.task.nodeId())) {
-      return false;
+      return;
     }
     lease.given = true;
     lease.holder = session;
     noteNode(lease);
-    return true;
   }
 
   private void noteNode(Lease lease) {

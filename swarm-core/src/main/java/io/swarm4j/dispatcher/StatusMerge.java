@@ -1,6 +1,5 @@
 package io.swarm4j.dispatcher;
 
-import io.swarm4j.agent.internal.ImageVolumes;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
@@ -10,12 +9,10 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.Mark;
-import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.LanClaims;
-import io.swarm4j.store.internal.TaskErrors;
 import io.swarm4j.volume.internal.StorageClaims;
 import java.util.HashSet;
 import java.util.List;
@@ -32,11 +29,6 @@ import java.util.function.Predicate;
  * to stop the task. This class is stateless and runs on the leader's loop.
  */
 final class StatusMerge {
-  /** The first feature level at which agents redact the error texts that they report. */
-  private static final int REDACTING_AGENTS = 3;
-
-  /** The first feature level at which the marks of a status are stored. */
-  private static final int STORED_MARKS = 10;
 
   private StatusMerge() {}
 
@@ -81,26 +73,12 @@ final class StatusMerge {
         || (task.state().isTerminal() && !reopensSlot(tx, task, reported))) {
       return;
     }
-    TaskStatus merged =
-        keepingHold(
-            // Truncate long error texts on the manager, because agents up to version 0.3.0 send
-            // them in full.
-            task, Redactor.cut(redacted(tx, task, reported)));
-    if (tx.cluster().featureLevel() < STORED_MARKS) {
-      merged = merged.withMarks(Set.of()); // A repeated report must equal the stored status.
-    } else if (task.status().marks().contains(Mark.PREEMPTED)
+    TaskStatus merged = keepingHold(task, Redactor.cut(reported));
+    if (task.status().marks().contains(Mark.PREEMPTED)
         && Objects.equals(merged.reason(), task.status().reason())) {
       merged = TaskEnds.marked(merged, Mark.PREEMPTED); // The node repeats only the reason.
     }
-    TaskStatus.ContainerStatus container = merged.container();
-    if (container != null
-        && !container.imageVolumes().isEmpty()
-        && tx.cluster().featureLevel() < ImageVolumes.LEVEL) {
-      merged = merged.withContainer(container.withImageVolumes(List.of()));
-    }
-    if (tx.cluster().featureLevel() < TaskEnds.CAUSE_LEVEL) {
-      merged = merged.withEndCause(null);
-    }
+
     if (!merged.equals(task.status())) {
       tx.put(task.withStatus(merged));
     }
@@ -114,20 +92,6 @@ final class StatusMerge {
     return TaskEnds.isStartedAgain(reported)
         && tx.tasksIn(task.serviceId(), task.slot()).stream()
             .noneMatch(other -> other.generation() > task.generation());
-  }
-
-  /**
-   * Redacts a reported status if the agent has not done so. Agents of version 0.2.0 report the
-   * error texts of their runtime unredacted.
-   */
-  private static TaskStatus redacted(Transaction tx, Task task, TaskStatus reported) {
-    if (!Disclosure.hasRuntimeText(reported)) {
-      return reported;
-    }
-    Node node = task.nodeId() == null ? null : tx.node(task.nodeId());
-    return node == null || node.description().featureLevel() < REDACTING_AGENTS
-        ? TaskErrors.forInspection(tx, task.withStatus(reported))
-        : reported;
   }
 
   /**

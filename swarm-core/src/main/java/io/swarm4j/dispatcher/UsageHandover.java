@@ -115,18 +115,17 @@ final class UsageHandover {
     AtomicInteger lacking = new AtomicInteger(managers.size() / 2 + 1);
     TaskRequest remember = new TaskRequest.Meter(new UsageRequest.Remember(totals));
     for (Node node : managers) {
-      if (node.description().featureLevel() >= UsageSurvey.LEVEL) {
-        streams.open(
-            node.id(),
-            remember,
-            0,
-            part -> {
-              if (part.equals(new FromTask.End(new FromTask.Outcome.Done()))
-                  && lacking.decrementAndGet() == 0) {
-                confirmed.complete(true);
-              }
-            });
-      }
+
+      streams.open(
+          node.id(),
+          remember,
+          0,
+          part -> {
+            if (part.equals(new FromTask.End(new FromTask.Outcome.Done()))
+                && lacking.decrementAndGet() == 0) {
+              confirmed.complete(true);
+            }
+          });
     }
     Timer limit = loop.schedule(CONFIRMATION, () -> confirmed.complete(false));
     return confirmed.thenComposeAsync(

@@ -1,7 +1,6 @@
 package io.swarm4j.dispatcher;
 
 import io.swarm4j.agent.internal.Sample;
-import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Scope;
@@ -37,8 +36,7 @@ import org.jspecify.annotations.Nullable;
  * service. When a service is deleted, its total is added to that of its scope. This happens in the
  * transaction of the deletion, so the sums do not change.
  *
- * <p>During an upgrade, nothing is stored until the swarm's feature level supports usage accounts,
- * because a usage query must not raise that level. This class is confined to the manager's loop.
+ * <p>This class is confined to the manager's loop.
  */
 final class UsageLedger implements Reconciler {
   private static final Duration CHECKPOINT = Duration.ofMinutes(1);
@@ -173,10 +171,7 @@ final class UsageLedger implements Reconciler {
         if (!unstored.isEmpty() && task.state().isTerminal()) {
           due.add(UsageAccountId.of(task.id()));
         }
-      } else if (change.after() instanceof Cluster) {
-        // Retries storing all usage totals that are held only in memory. Storing them requires a
-        // minimum feature level, which this change of the cluster may have enabled.
-        due.addAll(unstored.keySet());
+
       } else if (change.before() instanceof Task task) {
         noteDeleted(tx, task);
         closeAccount(tx, UsageAccountId.of(task.id()));
@@ -267,12 +262,8 @@ final class UsageLedger implements Reconciler {
   }
 
   private void store(Transaction tx, UsageAccount account) {
-    if (tx.cluster().featureLevel() < UsageSurvey.LEVEL) {
-      unstored.put(account.id(), account);
-    } else {
-      unstored.remove(account.id());
-      tx.put(account);
-    }
+    unstored.remove(account.id());
+    tx.put(account);
   }
 
   @Override

@@ -48,7 +48,6 @@ import org.jspecify.annotations.Nullable;
  * manager's loop.
  */
 final class UsageSurvey {
-  static final int LEVEL = 3;
   private static final Duration RETRY = Duration.ofMillis(100);
 
   private final UsageRequest.Sum query;
@@ -125,8 +124,7 @@ final class UsageSurvey {
   private void ask(Node node) {
     if (node.status().state() == NodeState.DOWN) {
       failed(node, "is down");
-    } else if (node.description().featureLevel() < LEVEL) {
-      failed(node, "runs a release before 0.3.0, which reports no usage");
+
     } else {
       UsageRequest measure = new UsageRequest.Measure(asked.getOrDefault(node.id(), List.of()));
       streams.open(

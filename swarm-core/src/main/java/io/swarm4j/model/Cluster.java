@@ -34,7 +34,7 @@ public record Cluster(
     List<OverlayKey> overlayKeys,
     int featureLevel,
     @Nullable Rebalancing rebalancing,
-    @SinceLevel(3) @Nullable ClientAuthority clientAuthority)
+    @Nullable ClientAuthority clientAuthority)
     implements StoreObject {
 
   /**

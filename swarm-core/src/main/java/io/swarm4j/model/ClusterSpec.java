@@ -71,13 +71,13 @@ public record ClusterSpec(
     boolean autoLock,
     Map<String, Long> raftSettings,
     int replicaLimit,
-    @SinceLevel(2) List<Quota> quotas,
+    List<Quota> quotas,
     boolean rebalance,
     Duration historyAge,
     long historyBytes,
-    @SinceLevel(2) int dataPathPort,
-    @SinceLevel(3) @Nullable Duration failover,
-    @SinceLevel(4) @Nullable ScopePolicy scopePolicy)
+    int dataPathPort,
+    @Nullable Duration failover,
+    @Nullable ScopePolicy scopePolicy)
     implements ClusterSpecBuilder.With {
 
   /**
@@ -165,7 +165,7 @@ public record ClusterSpec(
     replicaLimit = replicaLimit == 0 ? DEFAULT_REPLICA_LIMIT : replicaLimit;
     historyAge = Copies.or(historyAge, DEFAULT_HISTORY_AGE);
     historyBytes = historyBytes == 0 ? DEFAULT_HISTORY_BYTES : historyBytes;
-    // The default port is stored as 0, so that nodes of older versions can still use this spec.
+    // The default port is stored as 0, so that specs with the same effective port are equal.
     dataPathPort = dataPathPort == DEFAULT_DATA_PATH_PORT ? 0 : dataPathPort;
     Check check = Check.of("ClusterSpec");
     check

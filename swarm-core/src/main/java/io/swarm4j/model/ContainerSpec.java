@@ -59,8 +59,7 @@ import org.jspecify.annotations.Nullable;
  * @param moreHosts additional addresses for host names that occur in {@code hosts}
  * @param healthTimes overrides for the timing of the image's health check, or null for none. They
  *     apply only if {@code health} is null
- * @param hiddenEnv the names of the image's environment variables that the task must not receive.
- *     Nodes of version 0.1.0 ignore this list and pass the variables on
+ * @param hiddenEnv the names of the image's environment variables that the task must not receive
  * @param envOrder the names of the environment variables in the order of the request, or an empty
  *     list for alphabetical order. The order is kept for clients that compare specs
  * @param oomScoreAdj the adjustment of the kernel's out-of-memory score, from -1000 to 1000. A task
@@ -98,13 +97,13 @@ public record ContainerSpec(
     Map<String, String> sysctls,
     Privileges privileges,
     List<Ulimit> ulimits,
-    @SinceLevel(2) List<HostAddress> moreHosts,
-    @SinceLevel(2) @Nullable HealthTimes healthTimes,
+    List<HostAddress> moreHosts,
+    @Nullable HealthTimes healthTimes,
     List<String> hiddenEnv,
     List<String> envOrder,
-    @SinceLevel(2) int oomScoreAdj,
-    @SinceLevel(12) @Nullable String platform,
-    @SinceLevel(12) @Nullable Boolean pull)
+    int oomScoreAdj,
+    @Nullable String platform,
+    @Nullable Boolean pull)
     implements ContainerSpecBuilder.With {
 
   /**

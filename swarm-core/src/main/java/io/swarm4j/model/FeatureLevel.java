@@ -9,17 +9,25 @@ import java.util.List;
  * Defines feature levels, which version the stored data and the protocol between nodes with a
  * single number.
  *
- * <p>Each release supports a higher level than its predecessor, and can read all lower levels.
- * Nodes of different releases can therefore form one swarm. Data that only a newer release
- * understands is annotated with {@link SinceLevel}, and is not written until all nodes support its
- * level. The current level of a swarm is stored in {@link Cluster#featureLevel()}. See {@code
- * docs/upgrades.md} in the manual.
+ * <p>Each release supports its own level and that of its predecessor, so nodes of these two
+ * releases can form one swarm. Data that only the newer release understands is not written until
+ * all nodes support its level. A leader migrates a state with a lower level to {@link #OLDEST}
+ * before it does anything else. The current level of a swarm is stored in {@link
+ * Cluster#featureLevel()}. See {@code docs/upgrades.md} in the manual.
  *
  * @since 0.2.0
  */
 public final class FeatureLevel {
   /** The feature level of version 0.1.0, which was released before levels were introduced. */
   public static final int FIRST = 1;
+
+  /**
+   * The lowest feature level at which this version runs a swarm, which is the level of the previous
+   * release.
+   *
+   * @since 0.13.0
+   */
+  public static final int OLDEST = 12;
 
   /** The highest feature level that this version supports. */
   public static final int LATEST = 13;

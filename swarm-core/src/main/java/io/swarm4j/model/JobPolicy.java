@@ -53,7 +53,7 @@ public record JobPolicy(
     Map<String, String> parameters,
     Set<String> required,
     int keepRuns,
-    @SinceLevel(3) int concurrentRuns)
+    int concurrentRuns)
     implements JobPolicyBuilder.With {
 
   /**

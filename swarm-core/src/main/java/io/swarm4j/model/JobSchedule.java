@@ -46,7 +46,6 @@ public record JobSchedule(
      *
      * @since 0.3.0
      */
-    @SinceLevel(3)
     QUEUE
   }
 

@@ -16,11 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     removed together with its owner
  */
 public record Meta(
-    long version,
-    Instant createdAt,
-    Instant updatedAt,
-    @SinceLevel(3) String scope,
-    @SinceLevel(3) @Nullable RecordId owner) {
+    long version, Instant createdAt, Instant updatedAt, String scope, @Nullable RecordId owner) {
 
   /** The metadata of an object that has not been stored yet. */
   public static final Meta NEW = new Meta(0, Instant.EPOCH, Instant.EPOCH);

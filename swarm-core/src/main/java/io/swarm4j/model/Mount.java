@@ -50,8 +50,8 @@ public record Mount(
     boolean noCopy,
     long tmpfsBytes,
     int tmpfsMode,
-    @SinceLevel(2) @Nullable String subpath,
-    @SinceLevel(2) List<String> options)
+    @Nullable String subpath,
+    List<String> options)
     implements MountBuilder.With {
 
   /** The kinds of storage that can be mounted into a task. */

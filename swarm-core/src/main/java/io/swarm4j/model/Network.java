@@ -19,7 +19,7 @@ public record Network(
     NetworkSpec spec,
     List<NetworkSpec.IpPool> pools,
     int vni,
-    @SinceLevel(10) boolean onLan)
+    boolean onLan)
     implements StoreObject {
 
   /**

@@ -11,15 +11,11 @@ import java.time.Instant;
  * @param message the reason for the state, in Docker's wording
  * @param address the node's address as the managers see it
  * @param since the time at which the node entered this state
- * @param downAfterLease whether the leader has waited for the node's lease to expire. A swarm below
- *     feature level 10 does not store this, so prefer {@link #isLeaseExpired()}
+ * @param downAfterLease whether the leader has waited for the node's lease to expire. A status that
+ *     was stored before version 0.10.0 lacks this, so prefer {@link #isLeaseExpired()}
  */
 public record NodeStatus(
-    NodeState state,
-    String message,
-    String address,
-    Instant since,
-    @SinceLevel(value = 10, instead = SinceLevel.NOTHING) boolean downAfterLease) {
+    NodeState state, String message, String address, Instant since, boolean downAfterLease) {
 
   /**
    * Creates a status that says nothing about the node's lease.

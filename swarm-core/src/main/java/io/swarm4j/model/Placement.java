@@ -32,10 +32,10 @@ public record Placement(
     List<SpreadPreference> preferences,
     int maxReplicasPerNode,
     List<Platform> platforms,
-    @SinceLevel(2) List<Affinity> affinities,
-    @SinceLevel(2) List<TopologyLimit> topology,
-    @SinceLevel(2) List<SoftConstraint> wishes,
-    @SinceLevel(2) int priority)
+    List<Affinity> affinities,
+    List<TopologyLimit> topology,
+    List<SoftConstraint> wishes,
+    int priority)
     implements PlacementBuilder.With {
 
   private static final int MAX_PRIORITY = 1000;

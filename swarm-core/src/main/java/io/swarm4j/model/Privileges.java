@@ -19,7 +19,7 @@ public record Privileges(
     List<String> capabilitiesAdd,
     List<String> capabilitiesDrop,
     List<String> devices,
-    @SinceLevel(2) List<String> securityOptions) {
+    List<String> securityOptions) {
 
   /** The default, which requests no additional privileges. */
   public static final Privileges NONE = new Privileges(false, List.of(), List.of(), List.of());

@@ -115,7 +115,6 @@ public sealed interface Reason {
    * @param holder the id of the other task. That task may have been deleted with its service
    * @since 0.9.0
    */
-  @SinceLevel(9)
   record AwaitingStorage(TaskId holder) implements Reason {}
 
   /**
@@ -125,7 +124,6 @@ public sealed interface Reason {
    * @param volume the name of the volume
    * @since 0.10.0
    */
-  @SinceLevel(10)
   record AwaitingVolume(String volume) implements Reason {}
 
   /**

@@ -10,7 +10,6 @@ import java.nio.ByteBuffer;
  * @param lo the lower 64 bits
  * @since 0.3.0
  */
-@SinceLevel(3)
 public record RecordId(long hi, long lo) implements Id {
 
   /**

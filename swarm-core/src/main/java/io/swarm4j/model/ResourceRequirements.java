@@ -20,8 +20,8 @@ public record ResourceRequirements(
     @Nullable Resources limits,
     @Nullable Resources reservations,
     long pidsLimit,
-    @SinceLevel(3) @Nullable Long swapBytes,
-    @SinceLevel(3) @Nullable Integer memorySwappiness) {
+    @Nullable Long swapBytes,
+    @Nullable Integer memorySwappiness) {
 
   /**
    * The value of {@link #swapBytes()} that lets a task use all of the host's swap space.

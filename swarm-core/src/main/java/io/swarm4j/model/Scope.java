@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param deletesData whether removing the scope also deletes the data of its volumes
  * @since 0.3.0
  */
-@SinceLevel(3)
 public record Scope(
     ScopeId id,
     Meta meta,
@@ -35,9 +34,9 @@ public record Scope(
     long generation,
     @Nullable Instant removed,
     List<ClientCertificate> certificates,
-    @SinceLevel(4) @Nullable ScopePolicy policy,
-    @SinceLevel(4) int featureLevel,
-    @SinceLevel(4) boolean deletesData)
+    @Nullable ScopePolicy policy,
+    int featureLevel,
+    boolean deletesData)
     implements StoreObject {
 
   /** The name of the default scope, which always exists and is not stored. */

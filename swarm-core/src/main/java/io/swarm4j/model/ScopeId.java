@@ -8,7 +8,6 @@ package io.swarm4j.model;
  * @param lo the lower 64 bits
  * @since 0.3.0
  */
-@SinceLevel(3)
 public record ScopeId(long hi, long lo) implements Id {
 
   /**

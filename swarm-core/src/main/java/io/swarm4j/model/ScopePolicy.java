@@ -39,8 +39,8 @@ public record ScopePolicy(
     List<Constraint> nodes,
     List<String> constraints,
     @Nullable LocalData localData,
-    @SinceLevel(5) @Nullable Boolean awaitsRemovedNodes,
-    @SinceLevel(5) @Nullable Boolean checksImages) {
+    @Nullable Boolean awaitsRemovedNodes,
+    @Nullable Boolean checksImages) {
   /** The empty policy, which inherits all its settings. */
   public static final ScopePolicy NONE =
       new ScopePolicy(List.of(), List.of(), List.of(), List.of(), null, null, null);

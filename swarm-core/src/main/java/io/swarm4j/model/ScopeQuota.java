@@ -45,7 +45,6 @@ public record ScopeQuota(Map<Resource, Long> limits) {
     /** The number of named volumes, regardless of their size. */
     VOLUMES,
     /** The number of {@linkplain StoredRecord application-defined records}. */
-    @SinceLevel(3)
     RECORDS,
     /**
      * The number of bytes that managers store for the scope, plus the copies of secrets and configs
@@ -53,7 +52,6 @@ public record ScopeQuota(Map<Resource, Long> limits) {
      *
      * @since 0.4.0
      */
-    @SinceLevel(4)
     STORED_BYTES
   }
 

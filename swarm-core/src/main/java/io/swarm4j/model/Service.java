@@ -61,10 +61,10 @@ public record Service(
     List<RolloutRecord> rollouts,
     long envKnownFrom,
     boolean repeated,
-    @SinceLevel(3) @Nullable Hold hold,
-    @SinceLevel(3) List<Integer> canarySlots,
-    @SinceLevel(4) long abandonedVersion,
-    @SinceLevel(4) @Nullable Integer declaredReplicas)
+    @Nullable Hold hold,
+    List<Integer> canarySlots,
+    long abandonedVersion,
+    @Nullable Integer declaredReplicas)
     implements StoreObject, ServiceBuilder.With {
 
   /** The maximum number of entries in {@link #rollouts()}. */

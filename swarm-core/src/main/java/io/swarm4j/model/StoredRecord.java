@@ -11,7 +11,6 @@ package io.swarm4j.model;
  * @param value the value, as encoded by the codec of the record's kind
  * @since 0.3.0
  */
-@SinceLevel(3)
 public record StoredRecord(RecordId id, Meta meta, String kind, String name, Payload value)
     implements StoreObject {
 

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * @param container the status of the task's container or process, or null before it is created
  * @param health the result of the task's health checks, or null if it has none or they have not
  *     started
- * @param marks the facts about the task on which the managers act. A swarm below feature level 10
- *     stores none, so prefer {@link #isStopping()}
+ * @param marks the facts about the task on which the managers act. A status that was stored before
+ *     version 0.10.0 has none, so prefer {@link #isStopping()}
  * @param endCause why the task's program has exited, if its node has found that it may not have
- *     ended by itself. It is null otherwise, and in a swarm below feature level 12
+ *     ended by itself. It is null otherwise, and in a status that was stored before version 0.12.0
  */
 @RecordBuilder
 public record TaskStatus(
@@ -37,8 +37,8 @@ public record TaskStatus(
     @Nullable Reason reason,
     @Nullable ContainerStatus container,
     @Nullable TaskHealth health,
-    @SinceLevel(value = 10, instead = SinceLevel.NOTHING) Set<Mark> marks,
-    @SinceLevel(value = 12, instead = SinceLevel.NOTHING) @Nullable EndCause endCause)
+    Set<Mark> marks,
+    @Nullable EndCause endCause)
     implements TaskStatusBuilder.With {
 
   /**
@@ -80,7 +80,6 @@ public record TaskStatus(
      *
      * @since 0.11.0
      */
-    @SinceLevel(11)
     KILLED_UNDER_POLICY
   }
 
@@ -278,7 +277,7 @@ public record TaskStatus(
       List<PayloadVersion> payloads,
       @Nullable Payload result,
       @Nullable List<String> localVolumes,
-      @SinceLevel(value = 11, instead = SinceLevel.NOTHING) List<String> imageVolumes) {
+      List<String> imageVolumes) {
     /**
      * Creates a container status. Null ports, payloads and image volumes are treated as empty.
      *

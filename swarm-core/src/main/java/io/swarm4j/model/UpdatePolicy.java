@@ -62,11 +62,11 @@ public record UpdatePolicy(
     UpdateOrder order,
     @Nullable Duration progressDeadline,
     WhilePaused whilePaused,
-    @SinceLevel(3) List<String> before,
-    @SinceLevel(3) int canaries,
-    @SinceLevel(3) @Nullable Integer canaryShare,
-    @SinceLevel(3) @Nullable Duration promoteAfter,
-    @SinceLevel(3) boolean approval)
+    List<String> before,
+    int canaries,
+    @Nullable Integer canaryShare,
+    @Nullable Duration promoteAfter,
+    boolean approval)
     implements UpdatePolicyBuilder.With {
 
   /**

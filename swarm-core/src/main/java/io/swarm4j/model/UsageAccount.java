@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @since 0.3.0
  */
 @Internal
-@SinceLevel(3)
 public record UsageAccount(
     UsageAccountId id,
     Meta meta,

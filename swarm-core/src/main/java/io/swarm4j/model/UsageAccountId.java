@@ -9,7 +9,6 @@ package io.swarm4j.model;
  * @since 0.3.0
  */
 @Internal
-@SinceLevel(3)
 public record UsageAccountId(long hi, long lo) implements Id {
 
   /** The id of the usage account of the default scope, which has no id of its own. */

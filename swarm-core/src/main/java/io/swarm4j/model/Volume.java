@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  *     to join again, so tasks that require the data wait for it
  * @since 0.3.0
  */
-@SinceLevel(3)
 public record Volume(
     VolumeId id,
     Meta meta,

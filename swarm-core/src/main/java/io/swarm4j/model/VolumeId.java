@@ -10,7 +10,6 @@ import java.util.UUID;
  * @param lo the lower 64 bits
  * @since 0.3.0
  */
-@SinceLevel(3)
 public record VolumeId(long hi, long lo) implements Id {
 
   /**

@@ -4,6 +4,7 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.orchestrator.internal.DueClock;
+import io.swarm4j.orchestrator.internal.Migrations;
 import io.swarm4j.orchestrator.internal.Placements;
 import io.swarm4j.store.Actor;
 import io.swarm4j.store.Change;
@@ -16,6 +17,7 @@ import io.swarm4j.time.Chance;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.SwarmClock;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,6 +45,7 @@ import org.slf4j.LoggerFactory;
  * these guarantees:
  *
  * <ul>
+ *   <li>No request or reconciler runs before the {@link Migrations} have been committed.
  *   <li>A request that throws an exception has no effect.
  *   <li>No result, not even a rejection, is returned before the state on which it was computed is
  *       committed.
@@ -81,6 +84,7 @@ public final class ControlLoop implements AutoCloseable {
   private final List<Stage> stages = new ArrayList<>();
   private final ArrayDeque<Request<?>> requests = new ArrayDeque<>();
   private final ArrayDeque<Duty> duties = new ArrayDeque<>();
+  private Migrations migrations = new Migrations();
   private long leadership;
   private boolean leading;
   private boolean turnPlanned;
@@ -191,6 +195,10 @@ public final class ControlLoop implements AutoCloseable {
       // schedules another iteration.
       return;
     }
+    if (Migrations.arePending(store.view())) {
+      migrate();
+      return;
+    }
     again = false;
     steps.check();
     StoreTransaction tx = store.begin();
@@ -213,6 +221,27 @@ public final class ControlLoop implements AutoCloseable {
     if (leading && hasWork()) {
       planTurn();
     }
+  }
+
+  /** Proposes the next entry of the migration, once the previous entry has been committed. */
+  private void migrate() {
+    if (store.inFlight() > 0) {
+      return;
+    }
+    StoreTransaction tx = store.begin();
+    try {
+      migrations.advance(tx);
+    } catch (RuntimeException | Error fault) {
+      String problem =
+          "the swarm's state could not be migrated from feature level "
+              + store.view().cluster().featureLevel()
+              + "; no data is lost, and the leader repeats the migration, also at its next start";
+      LOG.error(problem, fault);
+      refuseWaiting(problem + ". The cause is: " + Failures.message(fault));
+      restartAfterPause();
+      return;
+    }
+    commit(tx, List.of());
   }
 
   private void takeRequests(StoreTransaction tx, List<Outcome> taken) {
@@ -348,6 +377,10 @@ public final class ControlLoop implements AutoCloseable {
                 + " it; try again, and see the leader's log for the cause",
             fault);
     taken.forEach(outcome -> outcome.fail(report));
+    restartAfterPause();
+  }
+
+  private void restartAfterPause() {
     endAll();
     suspended = true;
     long present = leadership;
@@ -375,6 +408,7 @@ public final class ControlLoop implements AutoCloseable {
   private void endAll() {
     leadership++;
     again = false;
+    migrations = new Migrations();
     UnavailableException over = new UnavailableException("this manager no longer leads the swarm");
     duties.forEach(duty -> duty.fail(over));
     duties.clear();

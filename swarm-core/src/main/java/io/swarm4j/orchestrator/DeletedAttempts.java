@@ -22,18 +22,10 @@ import java.util.Set;
  * version, a colon, and the serialized {@link Attempts}.
  */
 final class DeletedAttempts {
-  /**
-   * The first feature level at which the restart attempts of deleted tasks are stored. A leader
-   * that supports only a lower level would ignore the stored attempts, and would allow too many
-   * restarts.
-   */
-  private static final int LEVEL = 5;
 
   private static final RecordKind<Stored> RECORDS =
       RecordKind.of(
-          StoredRecord.RESERVED + "attempts",
-          LEVEL,
-          RecordFormat.of(Stored::encode, Stored::decode));
+          StoredRecord.RESERVED + "attempts", RecordFormat.of(Stored::encode, Stored::decode));
   private static final int STORED_ENTRIES = 32;
 
   /** The attempts of one spec version, in the format of {@link Attempts#text}. */
@@ -50,10 +42,6 @@ final class DeletedAttempts {
   }
 
   private DeletedAttempts() {}
-
-  static boolean canBeStored(State state) {
-    return RECORDS.isAvailable(state);
-  }
 
   /** Adds a task that is about to be deleted to the stored restart attempts of its slot. */
   static void add(Transaction tx, Task task, int maxAttempts) {

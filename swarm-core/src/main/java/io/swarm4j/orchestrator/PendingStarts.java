@@ -427,7 +427,7 @@ final class PendingStarts {
     }
     StorageGate.Holder holder = StorageGate.holder(tx, task);
     if (holder != null && isHeld(task) && Takeovers.predecessors(tx, task).isEmpty()) {
-      TaskStatus waiting = StorageGate.waiting(tx, task, holder);
+      TaskStatus waiting = StorageGate.waiting(task, holder);
       if (!waiting.equals(task.status())) {
         tx.put(task.withStatus(waiting));
       }

@@ -387,7 +387,7 @@ public final class ServiceWrites {
     if (OutdatedTasks.isOfSameRelease(service.spec(), earlier)) {
       return back;
     }
-    return abandons && tx.cluster().featureLevel() >= 4
+    return abandons
         ? back.withAbandonedVersion(service.specVersion())
             .withDeclaredReplicas(service.declaredReplicas())
         : back.withAbandonedVersion(0);

@@ -13,7 +13,6 @@ import io.swarm4j.store.State;
 import io.swarm4j.volume.internal.SharedStorage;
 import io.swarm4j.volume.internal.SingleWriters;
 import io.swarm4j.volume.internal.StorageClaims;
-import io.swarm4j.volume.internal.TaskGrants;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -132,11 +131,8 @@ final class StorageGate {
   }
 
   /** Returns the status of a task that waits for {@code holder}. */
-  static TaskStatus waiting(State state, Task task, Holder holder) {
-    Reason reason =
-        TaskGrants.areStored(state)
-            ? new Reason.AwaitingStorage(holder.task())
-            : new Reason.AwaitingPredecessor(holder.task());
+  static TaskStatus waiting(Task task, Holder holder) {
+    Reason reason = new Reason.AwaitingStorage(holder.task());
     return task.status().because(reason, FormerTexts.STORAGE + holder.description());
   }
 

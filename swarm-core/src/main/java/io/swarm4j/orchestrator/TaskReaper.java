@@ -127,8 +127,7 @@ public final class TaskReaper implements Reconciler {
         }
       } else if (change.before() instanceof Cluster before
           && change.after() instanceof Cluster after
-          && (before.spec().taskHistoryLimit() != after.spec().taskHistoryLimit()
-              || before.featureLevel() != after.featureLevel())) {
+          && before.spec().taskHistoryLimit() != after.spec().taskHistoryLimit()) {
         tx.services().forEach(service -> markSlots(tx, service));
       }
     }
@@ -248,10 +247,7 @@ public final class TaskReaper implements Reconciler {
     if (attempts == 0) {
       return history;
     }
-    int kept =
-        history >= 0 && DeletedAttempts.canBeStored(tx)
-            ? Math.min(attempts, Math.max(history, KEPT_ATTEMPTS))
-            : attempts;
+    int kept = history >= 0 ? Math.min(attempts, Math.max(history, KEPT_ATTEMPTS)) : attempts;
     return kept == Integer.MAX_VALUE ? kept : kept + 1;
   }
 

@@ -103,6 +103,6 @@ final class TaskWrites {
 
   /** Returns a new or waiting task as one that waits for another writer of its storage. */
   static Task waitingFor(Transaction tx, Task task, StorageGate.Holder writer) {
-    return task.withDesiredState(TaskState.READY).withStatus(StorageGate.waiting(tx, task, writer));
+    return task.withDesiredState(TaskState.READY).withStatus(StorageGate.waiting(task, writer));
   }
 }

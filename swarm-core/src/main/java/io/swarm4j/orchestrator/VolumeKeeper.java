@@ -13,12 +13,10 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
-import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.internal.LevelRaise;
 import io.swarm4j.store.internal.VolumeIndex;
 import io.swarm4j.volume.internal.DataPolicies;
 import io.swarm4j.volume.internal.FollowedData;
@@ -26,10 +24,8 @@ import io.swarm4j.volume.internal.JoinOrder;
 import io.swarm4j.volume.internal.LabelledVolumes;
 import io.swarm4j.volume.internal.LastSlots;
 import io.swarm4j.volume.internal.PendingDeletions;
-import io.swarm4j.volume.internal.SingleWriters;
 import io.swarm4j.volume.internal.StopgapSlots;
 import io.swarm4j.volume.internal.UnrecordedVolumes;
-import io.swarm4j.volume.internal.VolumeCatalog;
 import io.swarm4j.volume.internal.VolumeClaims;
 import io.swarm4j.volume.internal.VolumeCopies;
 import io.swarm4j.volume.internal.VolumeHomes;
@@ -45,9 +41,6 @@ import org.jspecify.annotations.Nullable;
  * Records which node-local volumes hold the data of each slot, and keeps tasks with their data. An
  * unscheduled task is pinned to the node that has its data. A task whose data requires no
  * particular node is left unpinned.
- *
- * <p>The swarm stores volume records only from feature level 3 on. When it reaches that level, this
- * reconciler creates the records from the existing tasks.
  */
 final class VolumeKeeper implements Reconciler {
   private static final Reason UNBOUND =
@@ -98,10 +91,7 @@ final class VolumeKeeper implements Reconciler {
         if (LastSlots.isStopped(service)) {
           LastSlots.stopping(tx, service, service.spec());
         }
-        if (VolumeCatalog.isStored(tx)) {
-          tx.slotsOf(service.id())
-              .forEach(slot -> VolumeClaims.follow(tx, service.id(), slot, null));
-        }
+        tx.slotsOf(service.id()).forEach(slot -> VolumeClaims.follow(tx, service.id(), slot, null));
       }
     }
   }
@@ -142,24 +132,7 @@ final class VolumeKeeper implements Reconciler {
         }
       } else if (change.before() instanceof Cluster before) {
 
-        if (before.featureLevel() < VolumeCatalog.LEVEL && VolumeCatalog.isStored(tx)) {
-          VolumeClaims.adopt(tx);
-        }
-        if (LevelRaise.reaches(change, FormerTexts.TYPED_LEVEL)) {
-          for (Service service : SingleWriters.services(tx)) {
-            tx.slotsOf(service.id())
-                .forEach(slot -> VolumeClaims.adoptLabelled(tx, service.id(), slot));
-          }
-          homesChanged = true;
-        }
-        if (LevelRaise.reaches(change, VolumeCopies.LEVEL)) {
-          for (Service service : SingleWriters.services(tx)) {
-            tx.slotsOf(service.id())
-                .forEach(slot -> VolumeClaims.follow(tx, service.id(), slot, null));
-          }
-        }
-        if (LevelRaise.reaches(change, VolumeCopies.LEVEL)
-            || !Objects.equals(before.spec().scopePolicy(), tx.cluster().spec().scopePolicy())) {
+        if (!Objects.equals(before.spec().scopePolicy(), tx.cluster().spec().scopePolicy())) {
           VolumeCopies.followPolicies(tx, tx.volumes());
           homesChanged = true;
         }
@@ -242,8 +215,7 @@ final class VolumeKeeper implements Reconciler {
     boolean checked =
         LabelledVolumes.areReported(task)
             && (before == null || !LabelledVolumes.areReported(before));
-    if (VolumeCatalog.isStored(tx)
-        && (checked || VolumeClaims.hasStarted(task))
+    if ((checked || VolumeClaims.hasStarted(task))
         && tx.task(task.id()) != null
         && !isSuperseded(tx, task, started)) {
       boolean isNews = checked || before == null || !VolumeClaims.hasStarted(before);

@@ -16,8 +16,6 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.internal.VolumeIndex;
 import io.swarm4j.volume.internal.DataPolicies;
 import io.swarm4j.volume.internal.SharedStorage;
-import io.swarm4j.volume.internal.TaskGrants;
-import io.swarm4j.volume.internal.VolumeCatalog;
 import io.swarm4j.volume.internal.VolumeCopies;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -61,9 +59,7 @@ final class SlotsReturnToTheirData implements Invariant {
   @Override
   public void check(Commit commit, Consumer<String> breach) {
     State state = commit.after();
-    if (!VolumeCatalog.isStored(commit.before())) {
-      return;
-    }
+
     for (Change change : commit.changes()) {
       if (change.latest() instanceof Volume decided
           && (change.after() == null || isChosen(commit, decided))) {
@@ -159,7 +155,7 @@ final class SlotsReturnToTheirData implements Invariant {
         .filter(mount -> mount.isLocalData() && !mount.readOnly())
         .filter(mount ->
             SharedStorage.isDeclared(state.specOf(task), mount)
-                ? mount.driverOptions().isEmpty() && TaskGrants.areStored(state)
+                ? mount.driverOptions().isEmpty()
                 : !SharedStorage.isNetworkVolume(mount))
         .map(mount -> String.valueOf(mount.source()).replace("{{.Task.Slot}}", slot.toString()))
         .filter(volume -> !volume.contains("{{") && !isFollowedByJob(state, task, volume))

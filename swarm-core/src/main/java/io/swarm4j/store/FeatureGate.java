@@ -4,13 +4,10 @@ import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Internal;
-import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
-import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.codec.FeatureLevelException;
 import io.swarm4j.store.codec.RecordCodec;
 import io.swarm4j.store.internal.LevelRaise;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,16 +42,7 @@ public final class FeatureGate {
     if (level == FeatureLevel.LATEST) {
       return object;
     }
-    for (String label : List.of(FenceLabels.SINGLE_WRITER, FenceLabels.ON_DISCONNECT)) {
-      if (level < FenceLabels.LEVEL && hasLabel(object, label) && !hasLabel(before, label)) {
-        LevelRaise.require(
-            tx,
-            FenceLabels.LEVEL,
-            "the label " + label,
-            "the label " + label + " cannot be used yet");
-        return admit(tx, object, null);
-      }
-    }
+
     try {
       return older(object, before, level);
     } catch (FeatureLevelException unknown) {
@@ -83,9 +71,5 @@ public final class FeatureGate {
   public static void finishUpgrade(Transaction tx) {
     LevelRaise.require(
         tx, FeatureLevel.LATEST, "finishing the upgrade", "the upgrade cannot be finished");
-  }
-
-  private static boolean hasLabel(@Nullable StoreObject object, String label) {
-    return object instanceof Service service && service.spec().labels().containsKey(label);
   }
 }

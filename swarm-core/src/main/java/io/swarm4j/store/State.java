@@ -183,7 +183,7 @@ public interface State {
   List<Config> configs();
 
   /**
-   * Returns all volumes. The list is empty if the swarm's feature level is below 3.
+   * Returns all volumes.
    *
    * @since 0.3.0
    */

@@ -178,7 +178,6 @@ class AgentSessionTest {
     assertThat(manager.registrations()).isEqualTo(1);
   }
 
-  /** A leader of an earlier version does not report when a majority last confirmed it. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aManagerOfAnEarlierTermIsNotListenedTo(boolean reportsConfirmation) {

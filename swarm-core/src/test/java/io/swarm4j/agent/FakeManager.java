@@ -156,7 +156,7 @@ final class FakeManager implements Managers {
       sequence = 0;
       say(new ToNode.Registered(++session, Duration.ofSeconds(5), term, failover, unconfirmed));
     } else if (message instanceof ToManager.Unfit unfit) {
-      say(new ToNode.Refused(unfit.why()));
+      say(new ToNode.Refused(unfit.why(), unfit.closing()));
     } else if (message instanceof ToManager.Heartbeat beat) {
       say(
           new ToNode.HeartbeatHeard(

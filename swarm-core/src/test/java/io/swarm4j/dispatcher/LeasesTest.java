@@ -129,18 +129,6 @@ class LeasesTest {
   }
 
   @Test
-  void anAgentWithoutAnInventoryKeepsItsTaskByReportingIt() {
-    Process old = new Process(false, null);
-    assertThat(old.told().desiredState()).isEqualTo(TaskState.READY);
-
-    old.report(TaskState.READY);
-    old.beatFor(60);
-
-    assertThat(old.told().desiredState()).isEqualTo(TaskState.RUNNING);
-    assertThat(stored().state()).isEqualTo(TaskState.READY);
-  }
-
-  @Test
   void aTaskThatHasEndedBetweenTwoSessionsNeedsNoWait() {
     new Process().report(TaskState.COMPLETE);
 

@@ -162,19 +162,6 @@ class StorageFencingTest {
   }
 
   @Test
-  void aFenceAtTheFormerLevelRecordsNothing() {
-    swarm.write(tx -> tx.put(tx.cluster().withFeatureLevel(8)));
-    swarm.passSeconds(12);
-
-    result.complete("");
-    swarm.time.settle();
-
-    assertThat(status().state()).isEqualTo(TaskState.ORPHANED);
-    assertThat(mark()).isNull();
-    assertThat(swarm.store.view().cluster().featureLevel()).isEqualTo(8);
-  }
-
-  @Test
   void theEndOfTheLeadershipCancelsTheCommand() {
     swarm.passSeconds(12);
 

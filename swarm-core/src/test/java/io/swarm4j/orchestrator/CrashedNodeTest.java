@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.model.DisconnectPolicy;
-import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeDescription.Images;
 import io.swarm4j.model.NodeId;
@@ -31,13 +30,9 @@ class CrashedNodeTest {
   @BeforeEach
   void start() {
     swarm.cluster(spec -> spec.withFailover(Duration.ofSeconds(60)));
-    level(FeatureLevel.LATEST);
+
     node = swarm.join("w1");
     describe("10.0.0.1");
-  }
-
-  private void level(int level) {
-    swarm.write(tx -> tx.put(tx.cluster().withFeatureLevel(level)));
   }
 
   private void describe(String dataPath) {
@@ -190,16 +185,6 @@ class CrashedNodeTest {
   @Test
   void aNodeWithoutTheKernelsDataPlaneIsNotAwaited() {
     describe("");
-    Task task = run(CONTAINER);
-    kill();
-    pass(2);
-
-    assertMoved(task);
-  }
-
-  @Test
-  void aSwarmOfTheFormerLevelDoesNotWait() {
-    level(CrashNotice.LEVEL - 1);
     Task task = run(CONTAINER);
     kill();
     pass(2);

@@ -10,14 +10,12 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.Mark;
 import io.swarm4j.model.internal.TaskEnds;
-import io.swarm4j.store.codec.RecordCodec;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class StatusMarksTest {
   private static final Instant NOW = Instant.EPOCH;
   private static final TaskStatus RUNNING = TaskStatus.of(TaskState.RUNNING, NOW, "started");
-  private final RecordCodec codec = RecordCodec.create();
 
   @Test
   void decisionsDoNotDependOnTheWording() {
@@ -34,13 +32,10 @@ class StatusMarksTest {
   }
 
   @Test
-  void aSwarmAtAnOlderLevelStoresOnlyTheTextsAndDecidesAlike() {
-    TaskStatus task = codec.atLevel(TaskStatus.class, RUNNING.stopping(NOW, "a thread"), 9);
+  void aStatusThatWasStoredOnlyAsTextIsJudgedAlike() {
+    TaskStatus task = RUNNING.withMessage("stopping");
     NodeStatus node =
-        codec.atLevel(
-            NodeStatus.class,
-            new NodeStatus(NodeState.READY, "", "", NOW).withLeaseExpired(NOW),
-            9);
+        new NodeStatus(NodeState.DOWN, "heartbeat failure: its lease has expired", "", NOW);
 
     assertThat(task.marks()).isEmpty();
     assertThat(task.isStopping()).isTrue();

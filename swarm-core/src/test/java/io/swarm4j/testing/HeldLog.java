@@ -4,6 +4,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.State;
+import io.swarm4j.store.View;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeldLog implements Log {
   private final int fullEntrySize;
+  private final View start;
   private final ArrayDeque<Proposal> waiting = new ArrayDeque<>();
   private @Nullable Replica replica;
   private long term;
@@ -33,12 +35,19 @@ public final class HeldLog implements Log {
    * #hold} is called.
    */
   public HeldLog(int fullEntrySize) {
+    this(fullEntrySize, View.EMPTY);
+  }
+
+  /** Creates a log that begins with a stored state. */
+  public HeldLog(int fullEntrySize, View start) {
     this.fullEntrySize = fullEntrySize;
+    this.start = start;
   }
 
   @Override
   public void open(Replica newReplica) {
     replica = newReplica;
+    newReplica.restore(start);
     gainLeadership();
   }
 

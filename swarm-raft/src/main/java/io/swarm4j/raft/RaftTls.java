@@ -13,8 +13,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param keys provides this manager's private key and certificate chain
  * @param trust must accept only managers of the same swarm, because an accepted peer can write to
  *     the log. The peer host of a client's {@link javax.net.ssl.SSLEngine} is the id of the member
- *     being contacted. The trust manager should reject a server with any other identity, because a
- *     member of version 0.5.0 or earlier also answers requests that are meant for another member
+ *     being contacted. The trust manager should reject a server with any other identity
  * @param standing returns a check of whether the owner of an accepted certificate is still a
  *     manager. The function is called once per gRPC call, and the returned check once per message.
  *     Neither may block

@@ -29,10 +29,8 @@ class EmptyCopiesTest extends VolumeFixture {
             task.isRunning() && task.context().service().task().container().mounts().size() == 2);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {10, 11})
-  void aWriterStaysWithItsDataAndTheReaderOfItsNewVolumeFollows(int level) {
-    cluster.join(cluster.submit(tx -> tx.put(tx.cluster().withFeatureLevel(level))));
+  @Test
+  void aWriterStaysWithItsDataAndTheReaderOfItsNewVolumeFollows() {
     createOn("w2", READER);
     createOn("w1", LOGGING);
     addDataVolume();
@@ -44,7 +42,6 @@ class EmptyCopiesTest extends VolumeFixture {
     crash("reader");
     assertThat(hosts("reader")).containsExactly("w1");
     assertThat(notices(Notice.Kind.APART_FROM_DATA)).isEmpty();
-    assertThat(cluster.view().cluster().featureLevel()).isEqualTo(level);
   }
 
   @ParameterizedTest
@@ -93,17 +90,16 @@ class EmptyCopiesTest extends VolumeFixture {
   @ParameterizedTest
   @ValueSource(strings = {"accepted", "own", "unknown use", "reader"})
   void aCopyThatMayHoldDataStillBinds(String kind) {
-    boolean unknown = kind.equals("unknown use");
-    if (unknown) {
-      cluster.join(cluster.submit(tx -> tx.put(tx.cluster().withFeatureLevel(9))));
-    }
+
     createOn("w1", kind.equals("own") ? READER.withName("db") : READER);
     if (kind.equals("accepted")) {
       acme.volumes().accept("data", "w1");
     }
     acme.services().remove(kind.equals("own") ? "db" : "reader");
     settle();
-    sim.swarm().finishUpgrade();
+    if (kind.equals("unknown use")) {
+      Level9.migrateFrom(sim);
+    }
     set("w1", Availability.PAUSE);
     acme.services().create(kind.equals("reader") ? READER.withName("db") : DB);
     settle();

@@ -4,7 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.Notice;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.RecordFormat;
+import io.swarm4j.store.internal.RecordKind;
+import io.swarm4j.volume.internal.LastSlots.Stop;
+import io.swarm4j.volume.internal.LastSlots.Stops;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -83,16 +89,12 @@ class LastSlotsTest extends VolumeFixture {
     assertThat(cluster.view().records("swarm4j.last-slots")).isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aStopBelowLevel11IsOnlyReported(boolean upgradedMeanwhile) {
-    cluster.join(cluster.submit(tx -> tx.put(tx.cluster().withFeatureLevel(10))));
+  @Test
+  void aStopThatWasStoredBelowLevel11IsOnlyReported() {
     keepOnlySecondSlot(DB);
     scale(0);
-    assertThat(cluster.view().cluster().featureLevel()).isEqualTo(10);
-    if (upgradedMeanwhile) {
-      sim.swarm().finishUpgrade();
-    }
+    cluster.join(cluster.submit(LastSlotsTest::storeTheStopAtLevel10));
+
     scale(1);
 
     assertThat(hosts("db")).containsExactly("w1");
@@ -100,6 +102,15 @@ class LastSlotsTest extends VolumeFixture {
     assertThat(doctor()).isEmpty();
     acme.volumes().release("data@w2");
     assertThat(notices(Notice.Kind.DATA_LEFT_BEHIND)).isEmpty();
+  }
+
+  private static StoredRecord storeTheStopAtLevel10(Transaction tx) {
+    RecordKind<Stops> kind = RecordKind.of("swarm4j.last-slots", RecordFormat.encoded(Stops.class));
+    StoredRecord stored = kind.all(tx).getFirst();
+    Stops stops = kind.read(stored);
+    Stop stop = stops.stops().getFirst();
+    Stop older = new Stop(stop.service(), stop.revision(), 10, stop.writes(), stop.sources());
+    return tx.put(kind.record(stored.name(), new Stops(stops.scope(), List.of(older))));
   }
 
   @Test

@@ -18,12 +18,11 @@ import java.util.stream.Stream;
 
 /**
  * Draws what an operator does while the node of a single database is unavailable: add replicas,
- * give the data up, prune, and scale down again. Some runs begin with an upgrade. {@link
+ * give the data up, prune, and scale down again. Some runs begin with a migration. {@link
  * ConfirmedRows} judges each start, and this class judges each prune and each scale-down.
  */
 final class OutageOperations implements AutoCloseable {
   private static final int OUTAGES = 4;
-  private static final int LEVEL_WITHOUT_CHECKS = 9;
   private static final List<String> WORKERS = List.of("w1", "w2", "w3");
 
   final SimulatedSwarm sim;
@@ -49,11 +48,8 @@ final class OutageOperations implements AutoCloseable {
   /** Makes one run, and returns the violations. */
   List<String> run() {
     sim.swarm().nodes().availability("m1", Node.Availability.PAUSE);
-    boolean upgrades = chance.withProbability(0.5);
-    if (upgrades) {
-      cluster.join(
-          cluster.submit(tx -> tx.put(tx.cluster().withFeatureLevel(LEVEL_WITHOUT_CHECKS))));
-    }
+    boolean migrates = chance.withProbability(0.5);
+
     sim.swarm()
         .services()
         .create(
@@ -61,8 +57,8 @@ final class OutageOperations implements AutoCloseable {
                 .withVolume("data-{{.Task.Slot}}", "/data")
                 .withLabel(ConfirmedRows.POLICY, "requires"));
     pass(20);
-    if (upgrades) {
-      sim.swarm().finishUpgrade();
+    if (migrates) {
+      Level9.migrateFrom(sim);
       pass(1 + chance.nextInt(20));
     }
     for (int i = 0; i < OUTAGES && violations.isEmpty() && rows.flaws.isEmpty(); i++) {

@@ -438,10 +438,8 @@ class VolumeDataTest extends VolumeFixture {
     assertThat(ledger.protects(new Held(null, "unrelated"))).isFalse();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {10, 11})
-  void aWorkersManifestFollowsEachChangeWithinOneSession(int level) {
-    cluster.join(cluster.submit(tx -> tx.put(tx.cluster().withFeatureLevel(level))));
+  @Test
+  void aWorkersManifestFollowsEachChangeWithinOneSession() {
     VolumeLedger ledger = cluster.machine("w1").ledger;
     ServiceSpec numbered =
         preferring(ServiceSpec.of("web", "web").withVolume("up-{{.Task.Slot}}", "/up"));
@@ -463,17 +461,12 @@ class VolumeDataTest extends VolumeFixture {
   }
 
   @Test
-  void theChecksBeginWithTheUpgradeWhichStopsNoTask() {
-    cluster.join(cluster.submit(tx -> tx.put(tx.cluster().withFeatureLevel(9))));
+  void theChecksOfAnOlderVolumeBeginWithTheMigrationWhichStopsNoTask() {
     copyTo("w2");
     createOn("w1", DB);
-    rebootWithoutDisk();
     List<TaskId> running = cluster.runtime("w1").runningTasks();
-    assertThat(cluster.view().cluster().featureLevel()).isEqualTo(9);
-    assertThat(cluster.view().records("swarm4j.volume-copy")).isEmpty();
 
-    sim.swarm().finishUpgrade();
-    sim.pass(Duration.ofSeconds(1));
+    Level9.migrateFrom(sim);
 
     assertThat(cluster.runtime("w1").runningTasks()).hasSize(1).isEqualTo(running);
     rebootWithoutDisk();

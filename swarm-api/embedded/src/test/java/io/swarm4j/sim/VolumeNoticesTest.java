@@ -7,6 +7,7 @@ import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Notice;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -96,20 +97,27 @@ class VolumeNoticesTest extends VolumeFixture {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void theImagesVolumeOfARunningTaskIsReportedOnceTheUpgradeIsFinished(boolean adopted) {
-    cluster.join(cluster.submit(tx -> tx.put(tx.cluster().withFeatureLevel(10))));
+  void theImagesVolumeIsReportedForARunningTaskThatWasStoredWithoutIt(boolean adopted) {
     declare("db", "/data/base");
     createOn("w1", DB);
-    assertThat(acme.tasks().get("db.1").status().container().imageVolumes()).isEmpty();
-    assertThat(cluster.view().cluster().featureLevel()).isEqualTo(10);
     List<TaskId> running = cluster.runtime("w1").runningTasks();
     if (adopted) {
       cluster.kill("w1");
-      cluster.powerOn("w1");
-      settle();
     }
+    cluster.join(
+        cluster.submit(tx -> {
+          Task task = tx.task(running.getFirst());
+          return tx.put(
+              task.withStatus(
+                  task.status()
+                      .withContainer(task.status().container().withImageVolumes(List.of()))));
+        }));
 
-    sim.swarm().finishUpgrade();
+    if (adopted) {
+      cluster.powerOn("w1");
+    } else {
+      cluster.deposeLeader();
+    }
     settle();
 
     assertNotice(Notice.Kind.IMAGE_VOLUME_BELOW_MOUNT, "db", "/data/base");

@@ -6,6 +6,7 @@ import io.swarm4j.LaggingFollower;
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.internal.Endpoint;
 import io.swarm4j.model.ConfigSpec;
+import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Node;
@@ -202,7 +203,7 @@ class LaggingFollowerRoutesTest {
         "{\"Name\":\"default\",\"Orchestration\":{\"TaskHistoryRetentionLimit\":7}}");
     row(
         "POST /swarm4j/finish-upgrade",
-        () -> managers.write(tx -> tx.put(tx.cluster().withFeatureLevel(3))),
+        () -> managers.write(tx -> tx.put(tx.cluster().withFeatureLevel(FeatureLevel.OLDEST))),
         "",
         "");
   }

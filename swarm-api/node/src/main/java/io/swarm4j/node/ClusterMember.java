@@ -739,10 +739,9 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       return part.joins().admit(list, claim).thenApply(admission -> new Reply(own, admission));
     }
     NodeId asker = greeting.node();
-    // A member before version 0.7.0 would delete its log even if it has a leader in another group.
+
     if (part == null
         || asker == null
-        || (caller.group().isEmpty() && caller.isLed())
         || !caller.swarm().equals(own.swarm())
         || !MemberReplacement.isReplaced(part.view(), asker)) {
       return CompletableFuture.completedFuture(new Reply(own, null));

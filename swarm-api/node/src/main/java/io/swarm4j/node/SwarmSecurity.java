@@ -15,7 +15,6 @@ import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.RootChange;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.JoinToken;
-import io.swarm4j.store.State;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Time;
@@ -24,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -75,15 +73,13 @@ record SwarmSecurity(Host host, Time time, Consumer<Payload> awaitUnlockKey) {
   }
 
   void rotateRoot(CertificateAuthority next) {
-    BiFunction<State, Cluster, Cluster> change = changing(next);
-    host.join(host.submit(tx -> tx.put(change.apply(tx, tx.cluster()))));
+    UnaryOperator<Cluster> change = changing(next);
+    host.join(host.submit(tx -> tx.put(change.apply(tx.cluster()))));
   }
 
-  private BiFunction<State, Cluster, Cluster> changing(CertificateAuthority next) {
+  private UnaryOperator<Cluster> changing(CertificateAuthority next) {
     Authority begun = begun(next);
-    return (state, cluster) ->
-        RootChange.fitFor(next, cluster, state.nodes())
-            .withAuthority(authority(cluster).withRotation(begun.rotation()));
+    return cluster -> cluster.withAuthority(authority(cluster).withRotation(begun.rotation()));
   }
 
   /**
@@ -148,19 +144,20 @@ record SwarmSecurity(Host host, Time time, Consumer<Payload> awaitUnlockKey) {
       changes.add(with(UnlockKey.create(Chance.secure())));
     }
     NewSecrets.Root root = secrets.root();
-    BiFunction<State, Cluster, Cluster> rotation =
-        root == null ? (state, same) -> same : changing(authority(root));
+    if (root != null) {
+      changes.add(changing(authority(root)));
+    }
     host.join(
         new ClusterApi(host)
             .update(
                 version,
                 spec,
-                (state, cluster) -> {
+                cluster -> {
                   Cluster changed = cluster;
                   for (UnaryOperator<Cluster> change : changes) {
                     changed = change.apply(changed);
                   }
-                  return rotation.apply(state, changed);
+                  return changed;
                 }));
   }
 }

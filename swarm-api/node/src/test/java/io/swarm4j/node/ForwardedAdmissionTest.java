@@ -47,8 +47,7 @@ class ForwardedAdmissionTest {
           nodes.own(nodes.builder("b").admission(restricted).admission(linkOf("b")).start());
       second.join(first.joinToken(NodeRole.MANAGER), first.address(), NodeRole.MANAGER);
       TestNodes.awaitState(first, second.id(), NodeState.READY);
-      assertThat(first.swarm().await(view -> view.cluster().featureLevel() >= 3, TestNodes.LIMIT))
-          .isTrue();
+
       SwarmNode follower = first.swarm().nodes().get("a").manager().leader() ? second : first;
       Swarm acme = follower.swarm().scopes().create("acme", ScopeQuota.NONE);
       ServiceSpec web = TestNodes.idle("web", 0);

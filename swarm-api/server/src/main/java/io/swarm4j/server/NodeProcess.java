@@ -4,7 +4,6 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.SwarmNode;
-import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.node.internal.config.RestartDeadline;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
@@ -36,9 +35,6 @@ import org.jspecify.annotations.Nullable;
 final class NodeProcess {
   /** The exit status that asks a supervisor to start the node again. It is {@code EX_TEMPFAIL}. */
   static final int RESTART_STATUS = 75;
-
-  /** The feature level of version 0.6.0, whose command names no level and has no check. */
-  private static final String LEVEL_WITHOUT_CHECK = "6";
 
   /** Tells this process from its successor, which in a container can have the same pid. */
   private final String id = UUID.randomUUID().toString();
@@ -200,7 +196,7 @@ final class NodeProcess {
           + launcher
           + "'";
     }
-    String level = request.getProperty("level", LEVEL_WITHOUT_CHECK);
+    String level = request.getProperty("level", "0");
     if (Integer.parseInt(level) < Integer.parseInt(facts.getOrDefault("level", "0"))) {
       throw new IOException(
           launcher
@@ -210,32 +206,7 @@ final class NodeProcess {
               + facts.get("level")
               + "; install a newer version");
     }
-    if (!level.equals(LEVEL_WITHOUT_CHECK)) {
-      return launch.check(launcher, facts);
-    }
-    if (!Boolean.parseBoolean(facts.get("force"))) {
-      requireFirstName();
-    }
-    return "";
-  }
-
-  /**
-   * Refuses to return a renamed node to version 0.6.0, whose kernel data plane finds containers
-   * only by the node's name.
-   */
-  private void requireFirstName() throws IOException {
-    String first =
-        RestartCheck.membership(launch.settings().getOrDefault("data", ""))
-            .map(NodeDirectory.Memory::hostname)
-            .orElse(node.hostname());
-    if ("kernel".equals(launch.settings().get("data-plane")) && !first.equals(node.hostname())) {
-      throw new IOException(
-          "this node was renamed from "
-              + first
-              + " to "
-              + node.hostname()
-              + ", and version 0.6.0 would start the containers of the former name a second time; stop the node and start that version, or add --force if no such container is left");
-    }
+    return launch.check(launcher, facts);
   }
 
   private void prepare(Properties request) throws IOException {

@@ -2,12 +2,14 @@ package io.swarm4j.server;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.config.NodeDirectory;
+import io.swarm4j.orchestrator.internal.Migrations;
 import io.swarm4j.store.View;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -84,6 +86,7 @@ final class RestartCheck {
       checkFile(
           "data",
           "the node would lose its identity; stop the node, move the directory, and start the node");
+      checkLevel();
       checkRuntime();
       checkAddresses();
       checkMembers();
@@ -118,6 +121,16 @@ final class RestartCheck {
             (memory.address().isEmpty() ? DataPlaneKind.KERNEL : DataPlaneKind.USER_SPACE)
                 .toString())
         .orElse("");
+  }
+
+  /**
+   * Refuses a swarm whose other nodes may be too old. The level is 0 if the node does not know it.
+   */
+  private void checkLevel() {
+    int level = Integer.parseInt(running.getProperty("level", "0"));
+    if (level > 0 && level < FeatureLevel.OLDEST) {
+      refusals.add(Migrations.advice(level));
+    }
   }
 
   private void checkRuntime() {

@@ -1,6 +1,5 @@
 package io.swarm4j.server;
 
-import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
@@ -11,13 +10,11 @@ import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -82,7 +79,10 @@ final class RestartCommand implements Callable<Integer> {
     String pid = before.getProperty("pid", "");
     SystemdUnit unit = SystemdUnit.of(pid);
     if (!before.containsKey("checks")) {
-      checkConfigOf(pid);
+      throw new SwarmException(
+          "the node was not restarted, because it runs "
+              + before.getProperty("version")
+              + ", which this version cannot replace in place; stop all nodes, and then start them with this version");
     }
     before.getProperty("writers", RestartedWriters.UNKNOWN).lines().forEach(out::println);
     out.flush();
@@ -117,37 +117,6 @@ final class RestartCommand implements Callable<Integer> {
         "noStart", Boolean.toString(noStart),
         "launcher", launcher,
         "level", Integer.toString(FeatureLevel.LATEST));
-  }
-
-  /**
-   * Parses the configuration file of a node of version 0.6.0, which runs no {@link RestartCheck}.
-   */
-  private void checkConfigOf(String pid) {
-    List<String> arguments =
-        ProcessHandle.of(Long.parseLong(pid))
-            .flatMap(process -> process.info().arguments())
-            .map(List::of)
-            .orElse(List.of());
-    int file = arguments.indexOf(Settings.FILE_OPTION) + 1;
-    if (file > 0 && file < arguments.size() && arguments.get(file).startsWith("/")) {
-      CommandLine line = NodeCommand.line(JvmImages.NONE, Map.of());
-      line.parseArgs(Settings.FILE_OPTION, arguments.get(file));
-      Map<String, String> next = line.<NodeCommand>getCommand().settings();
-      String plane = RestartCheck.planeOfWorker(next.getOrDefault("data", ""));
-      if (!force
-          && !plane.isEmpty()
-          && !plane.equals(next.get("data-plane"))
-          && arguments.stream().noneMatch(each -> each.startsWith("--data"))) {
-        throw new SwarmException(
-            "the node was not restarted, because its swarm uses the "
-                + plane
-                + " data plane; set 'data-plane = "
-                + plane
-                + "' in "
-                + arguments.get(file)
-                + ", or add --force if the node's environment sets it");
-      }
-    }
   }
 
   private Duration statusTimeout() {
@@ -188,8 +157,7 @@ final class RestartCommand implements Callable<Integer> {
               + RestartSocket.beside(node.path())
               + " ("
               + unreached.getMessage()
-              + "); run this command as root or as the node's user. A node before version 0.6.0"
-              + " cannot restart in place; see 'Upgrade a swarm' in the manual",
+              + "); run this command as root or as the node's user",
           unreached);
     }
     if (!response.containsKey("process")) {

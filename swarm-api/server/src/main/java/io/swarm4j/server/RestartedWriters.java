@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** Tells the operator which single writers and other fenced tasks a restart of a node will end. */
 final class RestartedWriters {
-  /** The line for a node that cannot list its tasks, such as a node of version 0.8.0. */
+  /** The line for a node that cannot list its tasks. */
   static final String UNKNOWN =
       "note: the restart stops the single writers and fenced tasks of this node, and those of all nodes if the swarm has no leader for longer than their lease";
 

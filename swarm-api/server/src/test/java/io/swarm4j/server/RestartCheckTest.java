@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.agent.jvm.JvmImages;
+import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.node.SwarmNode;
 import java.io.IOException;
@@ -72,6 +73,18 @@ class RestartCheckTest {
     CommandLine line = NodeCommand.line(JvmImages.NONE, Map.of());
     line.parseArgs("--config", Files.write(folder.resolve("node.conf"), lines.values()).toString());
     return line.getCommand();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"true", "false"})
+  void aSwarmBelowTheOldestLevelIsRefusedWithTheRemedy(String force) throws IOException {
+    Properties running = new Properties();
+    running.putAll(command("").settings());
+    running.putAll(RestartCheck.describe(manager));
+    running.putAll(Map.of("level", Integer.toString(FeatureLevel.OLDEST - 1), "force", force));
+
+    assertThatThrownBy(() -> command("").checkRestart(running))
+        .hasMessageContainingAll("feature level 11", "finish-upgrade", "stop all nodes");
   }
 
   private static void check(String changes, String... flags) throws IOException {

@@ -13,8 +13,6 @@ import java.util.Optional;
  * that volume takes the files that users expect in the mount.
  */
 public final class ImageVolumes {
-  /** The feature level from which the swarm stores the volumes of a task's image. */
-  public static final int LEVEL = 11;
 
   private static final int MAX_PATHS = 8;
   private static final int MAX_LENGTH = 256;

@@ -1,15 +1,13 @@
 package io.swarm4j.agent.internal;
 
 import io.swarm4j.agent.Interaction;
-import io.swarm4j.agent.protocol.ToTask;
 
 /** A command on another node, whose caller can learn whether stopping it has worked. */
 public interface InterruptibleCommand extends Interaction {
 
   /**
    * Stops the command. Unlike after {@link #close}, the exit stage then completes normally if the
-   * command has stopped, and fails if it may still be running. The node must have the feature level
-   * of {@link ToTask.Interrupt}.
+   * command has stopped, and fails if it may still be running.
    */
   void interrupt();
 }

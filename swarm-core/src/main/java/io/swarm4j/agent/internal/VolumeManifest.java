@@ -2,7 +2,6 @@ package io.swarm4j.agent.internal;
 
 import io.swarm4j.agent.Volumes.Held;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.Volume.Claim;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +21,7 @@ public record VolumeManifest(
     long revision,
     List<Entry> entries,
     List<Probe> probes,
-    @SinceLevel(VolumeManifest.LEVEL_OF_CHANGES) @Nullable List<Held> removed) {
-  /** The feature level from which nodes understand a manifest that has only the changes. */
-  public static final int LEVEL_OF_CHANGES = 11;
+    @Nullable List<Held> removed) {
 
   /** Creates a complete manifest. */
   public VolumeManifest(NodeId node, long revision, List<Entry> entries, List<Probe> probes) {

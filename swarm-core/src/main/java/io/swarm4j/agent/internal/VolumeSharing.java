@@ -7,7 +7,7 @@ import io.swarm4j.model.ServiceSpec;
 
 /**
  * What a runtime must know to judge the other writers of a task's named volumes. The leader passes
- * the facts that only it knows as labels of the assigned spec, which older nodes ignore.
+ * the facts that only it knows as labels of the assigned spec.
  *
  * @param swarm the id of the task's swarm, or an empty string if the leader has not named it
  * @param required whether the task requires its local data

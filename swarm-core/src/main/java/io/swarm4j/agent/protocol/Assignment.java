@@ -5,7 +5,6 @@ import io.swarm4j.model.Network;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.Task;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +32,9 @@ public record Assignment(
     String name,
     List<TaskFile> files,
     List<Network> networks,
-    @SinceLevel(3) @Nullable ScopeId scope,
-    @SinceLevel(5) boolean checksImage,
-    @SinceLevel(10) @Nullable Payload volumes) {
+    @Nullable ScopeId scope,
+    boolean checksImage,
+    @Nullable Payload volumes) {
   public Assignment {
     files = List.copyOf(files);
     networks = networks == null ? List.of() : List.copyOf(networks);

@@ -3,7 +3,6 @@ package io.swarm4j.agent.protocol;
 import io.swarm4j.agent.LogLine;
 import io.swarm4j.agent.LogSink;
 import io.swarm4j.agent.internal.Sample;
-import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UsageReport;
 import java.util.List;
@@ -42,7 +41,6 @@ public sealed interface FromTask {
   record InputCredit(long bytes) implements FromTask {}
 
   /** Signals that the task has accepted the TCP connection. */
-  @SinceLevel(3)
   record Connected() implements FromTask {}
 
   /**
@@ -50,13 +48,11 @@ public sealed interface FromTask {
    *
    * @param silent the tasks for which the runtime failed to return a sample in time
    */
-  @SinceLevel(3)
   record Measured(List<Sample> samples, List<TaskId> silent) implements FromTask {}
 
   /**
    * The leader's answer to a resource usage query, which combines the measurements from the nodes.
    */
-  @SinceLevel(3)
   record Summed(UsageReport report) implements FromTask {}
 
   /** The last message of a stream, which carries its outcome. */

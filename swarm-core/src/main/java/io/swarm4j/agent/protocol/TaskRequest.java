@@ -3,7 +3,6 @@ package io.swarm4j.agent.protocol;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.internal.UsageRequest;
-import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.TaskId;
 import java.time.Duration;
 
@@ -53,14 +52,12 @@ public sealed interface TaskRequest {
    *
    * @param drain how long the open connection may delay stopping the task
    */
-  @SinceLevel(3)
   record Connect(TaskId task, int port, Duration drain) implements TaskRequest {}
 
   /**
    * A request about the resource usage of tasks. Because the request is not about a single task,
    * {@link #task} throws an exception.
    */
-  @SinceLevel(3)
   record Meter(UsageRequest request) implements TaskRequest {
     @Override
     public TaskId task() {

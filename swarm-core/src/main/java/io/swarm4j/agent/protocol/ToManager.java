@@ -8,7 +8,6 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus;
-import io.swarm4j.model.internal.FormerTexts;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node opens a session with {@link Register}, keeps it alive with {@link Heartbeat}, sends
  * task statuses in a {@link Report}, and closes the session with {@link Goodbye}. The answers are
- * defined in {@link ToNode}. Nodes of older versions omit newer fields, which then arrive as null
- * or as empty lists.
+ * defined in {@link ToNode}. Nodes of the previous release omit newer fields, which then arrive as
+ * null or as empty lists.
  *
  * <p>Each message is a record that is not changed after it is sent, so it can be passed between
  * threads.
@@ -36,7 +35,7 @@ public sealed interface ToManager {
    *     them
    * @param remembered the resource usage totals that the node has kept if it is a manager. They are
    *     sent because an earlier leader may not have stored them
-   * @param clock the node's wall-clock time, or null from nodes of older versions
+   * @param clock the node's wall-clock time, or null if the node does not report it
    * @param volumes the named local volumes on the node, or null if the node does not know them
    * @param ledger the encoded records of volumes that a leader has last sent to the node, or null
    */
@@ -83,7 +82,6 @@ public sealed interface ToManager {
     public Unfit {
       ended = ended == null ? List.of() : List.copyOf(ended);
       usage = usage == null ? List.of() : List.copyOf(usage);
-      closing = closing || FormerTexts.isShutdown(why);
     }
   }
 
@@ -91,9 +89,9 @@ public sealed interface ToManager {
    * Keeps a node's session alive. The leader's answer renews the node's lease.
    *
    * @param sent the send time on the node's monotonic clock, which the answer echoes and which has
-   *     no meaning on other nodes. It is null from older nodes in a swarm without a failover time
+   *     no meaning on other nodes
    * @param closing whether the node is shutting down and accepts no new tasks
-   * @param clock the node's wall-clock time, or null from nodes of older versions
+   * @param clock the node's wall-clock time, or null if the node does not report it
    * @param deleted the volume deletion orders that the node has carried out
    * @param volumes the named local volumes on the node, or null if they have not changed since the
    *     last report

@@ -2,9 +2,7 @@ package io.swarm4j.agent.protocol;
 
 import io.swarm4j.agent.ImageUse;
 import io.swarm4j.model.Payload;
-import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.model.internal.FormerTexts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -43,9 +41,6 @@ public sealed interface ToNode {
    * @param closed whether the leader has stored the report of a node that is shutting down
    */
   record Refused(String why, boolean closed) implements ToNode {
-    public Refused {
-      closed = closed || FormerTexts.isShutdown(why);
-    }
 
     /** Creates a rejection that confirms nothing. */
     public Refused(String why) {
@@ -71,15 +66,14 @@ public sealed interface ToNode {
    * @param sent the send time from the acknowledged heartbeat
    * @param spread the period over which nodes should spread their reconnection if they lose this
    *     leader
-   * @param clock the swarm's current time, or null from leaders of older versions
+   * @param clock the swarm's current time, or null if the leader does not know it
    * @param deletions the orders to delete volumes that the node has not confirmed yet
    * @param answersImages whether the heartbeat asked which pulled images are still needed, and the
-   *     next three lists contain the answer. It is always false from leaders of older versions
+   *     next three lists contain the answer
    * @param unneededImages the images from the heartbeat that no longer appear in any service spec
    *     of their scope
    * @param abandonedImages the images from the heartbeat whose scope has been removed
-   * @param supersededImages the images from the heartbeat that only older releases have. The list
-   *     is always empty from leaders of older versions
+   * @param supersededImages the images from the heartbeat that only older releases have
    */
   record HeartbeatHeard(
       long session,
@@ -127,7 +121,7 @@ public sealed interface ToNode {
       boolean complete,
       List<Assignment> updates,
       List<TaskId> removals,
-      @SinceLevel(10) @Nullable Payload manifest)
+      @Nullable Payload manifest)
       implements ToNode {}
 
   /**

@@ -1,7 +1,6 @@
 package io.swarm4j.agent.protocol;
 
 import io.swarm4j.agent.TerminalSize;
-import io.swarm4j.model.SinceLevel;
 
 /**
  * A message from a manager to a node within a task stream. Every stream begins with {@link Open}.
@@ -47,8 +46,5 @@ public sealed interface ToTask {
    * Stops a command, and keeps its stream open. The stream then ends with an exit code if the
    * command has stopped, and with a failure if it may still be running.
    */
-  @SinceLevel(Interrupt.LEVEL)
-  record Interrupt() implements ToTask {
-    public static final int LEVEL = 11;
-  }
+  record Interrupt() implements ToTask {}
 }

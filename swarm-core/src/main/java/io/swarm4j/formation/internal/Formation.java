@@ -336,8 +336,8 @@ public final class Formation {
       // peers.
       return;
     }
-    // Ignores the response if the other member has stored swarm data but reports no swarm id. Up to
-    // version 0.3.0, a restarting member responds before it knows the id of its swarm.
+    // Ignores the response if the other member has stored swarm data but reports no swarm id. A
+    // member whose entry has failed can respond before it knows that id.
     boolean early = answer != null && answer.holdsState() && answer.swarm().isEmpty();
     if (answer != null && !answer.equals(peer.answer)) {
       polling.reset();

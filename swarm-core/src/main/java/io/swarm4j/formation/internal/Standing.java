@@ -1,7 +1,5 @@
 package io.swarm4j.formation.internal;
 
-import io.swarm4j.model.SinceLevel;
-
 /**
  * The status with which a member answers when another member polls it during cluster formation.
  *
@@ -23,8 +21,8 @@ public record Standing(
     String swarm,
     Activity activity,
     boolean hasReplacedAsker,
-    @SinceLevel(value = 7, instead = SinceLevel.NOTHING) String group,
-    @SinceLevel(value = 7, instead = SinceLevel.NOTHING) int voters) {
+    String group,
+    int voters) {
 
   public Standing {
     group = group == null ? "" : group;

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 
 /**
  * The part of a node's description with which a broken manager steps aside. The notice gives the
- * cause, and may withdraw the images of the manager's declared workers. A leader of any version
- * then places those workers elsewhere, and leaves the node's other tasks alone.
+ * cause, and may withdraw the images of the manager's declared workers. The leader then places
+ * those workers elsewhere, and leaves the node's other tasks alone.
  */
 public final class BrokenNotice {
   /** The engine label whose value is the name of the trouble's cause. */
@@ -38,18 +38,16 @@ public final class BrokenNotice {
     String others = description.trouble().isEmpty() ? "" : "; " + description.trouble();
     return description
         .withEngineLabels(labels)
-        .withTrouble(FormerTroubleTexts.broken(trouble.message()) + others);
+        .withTrouble("its manager is broken: " + trouble.message() + others);
   }
 
   public static boolean isIn(NodeDescription description) {
-    return description.engineLabels().containsKey(CAUSE)
-        || FormerTroubleTexts.saysBroken(description);
+    return description.engineLabels().containsKey(CAUSE);
   }
 
   /** Checks whether a manager reports that it cannot connect to the leader at a Raft address. */
   public static boolean cannotReach(NodeDescription description, String leader) {
-    return leader.equals(description.engineLabels().get(UNREACHABLE_LEADER))
-        || FormerTroubleTexts.saysCannotConnectTo(description, leader);
+    return leader.equals(description.engineLabels().get(UNREACHABLE_LEADER));
   }
 
   /**

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * The node withdraws the notice by registering with a description of its own.
  */
 public final class CrashNotice {
-  /** The feature level from which nodes are awaited after a crash, and awaited tasks are probed. */
-  public static final int LEVEL = 12;
 
   private static final String LABEL = "swarm4j.crashed";
 
@@ -28,9 +26,7 @@ public final class CrashNotice {
 
   /** Checks whether the leader would wait for a node after a crash. */
   public static boolean isPossible(Cluster cluster, Node node) {
-    return cluster.featureLevel() >= LEVEL
-        && cluster.spec().failover() != null
-        && hasKernelPlane(node);
+    return cluster.spec().failover() != null && hasKernelPlane(node);
   }
 
   /** Returns the description with a notice. */

@@ -44,9 +44,6 @@ public final class FenceLabels {
   /** The value of {@link #FENCED} from the start of the fence command until its result is known. */
   public static final String PENDING = "pending";
 
-  /** The first feature level at which all nodes obey the service labels. */
-  public static final int LEVEL = 8;
-
   private static final DisconnectPolicy DEFAULT_FENCE =
       new DisconnectPolicy.Fence(Duration.ofSeconds(30));
 

@@ -4,14 +4,11 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskStatus;
 
 /**
- * The messages from which nodes of version 0.8.0 read the state of storage, fences and tasks. Such
- * nodes still get and send these texts, and a swarm below feature level {@value #TYPED_LEVEL}
- * stores nothing else. The same holds below level 10 for the texts that stand for a {@link
- * TaskStatus.Mark} or an expired lease. Only this class interprets them. Never reword one.
+ * The messages that stand for a state of storage, a fence or a task. Earlier versions have stored
+ * some of these states only as text, and nodes still send others only as text. Never reword a
+ * message that this class or the migration compares.
  */
 public final class FormerTexts {
-  /** The first feature level at which the states of storage and fences are stored as data. */
-  public static final int TYPED_LEVEL = 9;
 
   /** The start of the error text of a task that waits for another writer of its storage. */
   public static final String STORAGE = "its storage allows one writer, and belongs to ";
@@ -55,15 +52,10 @@ public final class FormerTexts {
     return status.reason() instanceof Reason.Stopped why && why.cause().startsWith(MADE_ROOM);
   }
 
-  /** Checks whether a status in the form of 0.8.0 says that the task waits for its storage. */
+  /** Checks whether a status that 0.8.0 has stored says that the task waits for its storage. */
   public static boolean awaitsStorage(TaskStatus status) {
     return status.reason() instanceof Reason.AwaitingPredecessor
         && status.err().startsWith(STORAGE);
-  }
-
-  /** Checks whether a status in the form of 0.8.0 says that the task never got an order to run. */
-  public static boolean wasNeverStarted(TaskStatus status) {
-    return status.message().equals(NEVER_STARTED);
   }
 
   /** Checks whether a status says that the task was lost in a restart of its node. */
@@ -84,10 +76,5 @@ public final class FormerTexts {
   /** Checks whether the message of a node's status says that the node's lease has expired. */
   public static boolean isLeaseExpired(String message) {
     return LEASE_EXPIRED.equals(message);
-  }
-
-  /** Checks whether a message of a node or a leader of 0.8.0 is about the node's shutdown. */
-  public static boolean isShutdown(String why) {
-    return SHUT_DOWN.equals(why);
   }
 }

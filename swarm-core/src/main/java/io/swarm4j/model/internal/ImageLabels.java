@@ -13,8 +13,6 @@ import java.util.TreeMap;
  * change of the policy affects neither the restarts of that spec nor a rollback to it.
  */
 public final class ImageLabels {
-  /** The first feature level at which all nodes know the label. */
-  public static final int LEVEL = 12;
 
   private static final String CHECK_REPOSITORY = "swarm4j.image.check-repository";
 

@@ -67,8 +67,7 @@ public enum ImageSupport {
    * Returns whether the node's way of obtaining the image ranks at least as high as this constant.
    * For example, {@code PULLS} is met by a node that pulls images or has the image registered.
    *
-   * <p>A node that does not report its images always qualifies, because it runs an earlier version
-   * of Swarm4J.
+   * <p>A node that has not reported its images always qualifies.
    */
   public boolean isMetBy(Node node, String image) {
     Images offered = node.description().images();

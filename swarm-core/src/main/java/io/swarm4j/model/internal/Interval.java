@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param isDelay whether the interval begins at the end of the previous run
  */
 public record Interval(Duration length, boolean isDelay) {
-  /** The first feature level whose nodes can read such a schedule. */
-  public static final int LEVEL = 7;
 
   private static final Pattern FORM =
       Pattern.compile(

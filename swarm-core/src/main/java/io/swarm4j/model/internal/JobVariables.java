@@ -36,8 +36,7 @@ public final class JobVariables {
 
   /**
    * The environment variable that holds the start time of a job's run, in ISO 8601 format. It is
-   * set only for jobs that the application declares in code. It also requires that all nodes
-   * support it, which is the case from the swarm's feature level 5 on.
+   * set only for jobs that the application declares in code.
    */
   public static final String STARTED = "SWARM_JOB_STARTED";
 

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The notice is an engine label in the node's description, whose value is the number of seconds
  * for which the managers should wait. It is thus stored, and outlasts a change of leader. The next
- * process of the node withdraws it by registering with a description of its own. A manager before
- * version 0.6.0 stores the label without acting on it.
+ * process of the node withdraws it by registering with a description of its own.
  */
 public final class RestartNotice {
   /** The longest time for which managers wait for a restarting node. */

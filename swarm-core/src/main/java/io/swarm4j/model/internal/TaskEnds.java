@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * class, and the agent's {@code FinalStatus} decides what it reads.
  *
  * <p>A task either <em>keeps its result</em>, so that its exit code counts, or it is treated as if
- * the swarm had stopped it or its node were lost. The state and the reason express that difference
- * at every feature level.
+ * the swarm had stopped it or its node were lost. The state and the reason express that difference.
  */
 public final class TaskEnds {
 
@@ -36,12 +35,6 @@ public final class TaskEnds {
    */
   public static final Reason KILLED_UNDER_POLICY =
       new Reason.Stopped("killed by an injected fault, under a restart policy");
-
-  /** The feature level from which {@link #KILLED_UNDER_POLICY} may be used. */
-  public static final int KILLED_UNDER_POLICY_LEVEL = 11;
-
-  /** The feature level from which {@link TaskStatus#endCause} is stored. */
-  public static final int CAUSE_LEVEL = 12;
 
   private TaskEnds() {}
 

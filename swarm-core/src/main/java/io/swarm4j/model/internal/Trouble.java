@@ -28,6 +28,10 @@ public record Trouble(Cause cause, String message) {
 
     /** The node was prepared for a restart, and its process has outlasted the announced wait. */
     RESTART_OVERDUE(Effect.REPORTED),
+
+    /** The manager's state is below the lowest feature level that this version supports. */
+    NOT_MIGRATED(Effect.REPORTED),
+
     ADDRESS(Effect.ABSENT),
     REMOVED(Effect.ABSENT),
     NO_LEADER(Effect.ABSENT),

@@ -1,6 +1,5 @@
 package io.swarm4j.orchestrator.internal;
 
-import io.swarm4j.model.Node;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
@@ -8,7 +7,6 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.orchestrator.OutdatedTasks;
-import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.time.Instant;
@@ -24,8 +22,6 @@ import java.util.Objects;
  * so that the same tasks show the updater with which slots it must begin.
  */
 public final class FailedStarts {
-  /** The feature level of a leader that tries the failed slots before all others. */
-  private static final int CAREFUL_LEADER = 12;
 
   private FailedStarts() {}
 
@@ -35,8 +31,7 @@ public final class FailedStarts {
     if (status == null
         || status.state() != UpdateStatus.State.PAUSED
         || service.hold() != null
-        || !arePausing(tx, service, status)
-        || mayHaveOlderLeader(tx)) {
+        || !arePausing(tx, service, status)) {
       return service;
     }
     return tx.put(
@@ -53,13 +48,6 @@ public final class FailedStarts {
     // A slot that keeps failing pushes the first failure out of the task history.
     return !ended.isEmpty()
         && (causes.isEmpty() ? ended : causes).stream().allMatch(TaskEnds::hasNeverStarted);
-  }
-
-  private static boolean mayHaveOlderLeader(State state) {
-    return Confinement.whole(state).nodes().stream()
-        .filter(node -> node.role() == Node.NodeRole.MANAGER)
-        .filter(node -> node.status().state() != Node.NodeState.DOWN)
-        .anyMatch(node -> node.description().featureLevel() < CAREFUL_LEADER);
   }
 
   /** Returns the time at which a paused update or rollback has paused. */

@@ -165,7 +165,7 @@ public final class StorageFencing implements Reconciler {
 
   private static void setMark(Transaction tx, NodeId id, @Nullable String value) {
     Node node = tx.node(id);
-    if (node != null && TaskGrants.areStored(tx)) {
+    if (node != null) {
       Map<String, String> labels = new TreeMap<>(node.spec().labels());
       labels.compute(FenceLabels.FENCED, (key, former) -> value);
       tx.put(node.withSpec(node.spec().withLabels(labels)));

@@ -26,17 +26,16 @@ import org.slf4j.LoggerFactory;
  * microseconds since 1970. No swarm commits a million times per second, so this number is higher
  * than every lost revision, even if the same backup was restored before.
  *
- * <p>All comparisons of revisions thus remain valid across the restore, in nodes of every version.
- * The numbers stay below 2<sup>53</sup>, so JSON parsers represent them exactly.
+ * <p>All comparisons of revisions thus remain valid across the restore. The numbers stay below
+ * 2<sup>53</sup>, so JSON parsers represent them exactly.
  */
 public final class Epochs {
   /**
    * The records that order a node to delete volume data, with one kind for each node id. A record
-   * is named {@code <scope id>/<volume>}, with an empty volume for all volumes of the scope. From
-   * the feature level of these records on, all nodes confirm a deletion.
+   * is named {@code <scope id>/<volume>}, with an empty volume for all volumes of the scope.
    */
   public static final RecordKind<String> DELETIONS =
-      RecordKind.of(StoredRecord.RESERVED + "deletion.", 4, RecordFormat.TEXT);
+      RecordKind.of(StoredRecord.RESERVED + "deletion.", RecordFormat.TEXT);
 
   private static final Logger LOG = LoggerFactory.getLogger(Epochs.class);
 
@@ -106,7 +105,7 @@ public final class Epochs {
         objects.add(object);
       }
     }
-    if (!state.nodes().isEmpty() && state.cluster().featureLevel() >= LostRevisions.LEVEL) {
+    if (!state.nodes().isEmpty()) {
       objects.add(LostRevisions.after(state, revision, now));
     }
     List<byte[]> history = new ArrayList<>();

@@ -28,7 +28,6 @@ public final class LanClaims {
   private static final RecordKind<Claim> RECORDS =
       RecordKind.of(
           StoredRecord.RESERVED + "lan-claim",
-          10,
           RecordFormat.fields(" ", Claim::fields, Claim::parse));
 
   /** The addresses that a task may still use on a node. */

@@ -1,10 +1,8 @@
 package io.swarm4j.store.internal;
 
-import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Node;
-import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import java.util.Collection;
 import java.util.List;
@@ -24,30 +22,21 @@ public final class LevelRaise {
    * Raises the swarm to the given level, unless the swarm has that level already.
    *
    * @param operation what needs the level, as the subject of a sentence
-   * @throws ConflictException if some nodes do not support the level
-   */
-  public static void require(Transaction tx, int level, String operation) {
-    require(tx, level, operation, operation + " is not possible yet");
-  }
-
-  /**
-   * Raises the swarm to the given level, unless the swarm has that level already.
-   *
    * @param refusal the beginning of the error's message if some nodes do not support the level
+   * @throws ConflictException if some nodes do not support the level
    */
   public static void require(Transaction tx, int level, String operation, String refusal) {
     if (tx.cluster().featureLevel() < level) {
       requireSupport(tx.nodes(), level, refusal);
-      tx.put(raised(tx.cluster(), level, operation));
+      // The transaction can still fail or be a dry run, so the message states a condition.
+      LOG.warn(
+          "{} raises the feature level from {} to {}; once that is stored, no node can return to a"
+              + " version with a lower level",
+          operation,
+          tx.cluster().featureLevel(),
+          level);
+      tx.put(tx.cluster().withFeatureLevel(level));
     }
-  }
-
-  /** Checks whether a change has raised the swarm from below a level to at least that level. */
-  public static boolean reaches(Change change, int level) {
-    return change.before() instanceof Cluster before
-        && change.after() instanceof Cluster after
-        && before.featureLevel() < level
-        && after.featureLevel() >= level;
   }
 
   private static void requireSupport(Collection<Node> nodes, int level, String refusal) {
@@ -61,20 +50,5 @@ public final class LevelRaise {
               + String.join(", ", lagging)
               + "; upgrade them, or start those that are down, and try again");
     }
-  }
-
-  /** Returns the cluster with at least the given level, for a caller that has checked the nodes. */
-  public static Cluster raised(Cluster cluster, int level, String operation) {
-    if (cluster.featureLevel() >= level) {
-      return cluster;
-    }
-    // The transaction can still fail or be a dry run, so the message states a condition.
-    LOG.warn(
-        "{} raises the feature level from {} to {}; once that is stored, no node can return to a"
-            + " version with a lower level",
-        operation,
-        cluster.featureLevel(),
-        level);
-    return cluster.withFeatureLevel(level);
   }
 }

@@ -20,14 +20,10 @@ import java.util.Objects;
  *     restore
  */
 public record LostRevisions(List<Gap> gaps, boolean awaitsNodes) {
-  /** The feature level from which lost revisions are stored. */
-  public static final int LEVEL = 10;
 
   private static final RecordKind<LostRevisions> RECORDS =
       RecordKind.of(
-          StoredRecord.RESERVED + "lost-revisions",
-          LEVEL,
-          RecordFormat.encoded(LostRevisions.class));
+          StoredRecord.RESERVED + "lost-revisions", RecordFormat.encoded(LostRevisions.class));
   private static final String KEY = "all";
   static final RecordId ID = RECORDS.id(KEY);
   private static final LostRevisions NONE = new LostRevisions(List.of(), false);

@@ -32,7 +32,6 @@ public record QueuedRequest(
     long sequence,
     @Nullable Arrival arrival,
     Progress progress) {
-  public static final int LEVEL = 10;
 
   /** The limit for the values of the parameters, and separately for their names. */
   public static final int MAX_PARAMETER_BYTES = 4 * 1024;

@@ -4,7 +4,6 @@ import io.swarm4j.model.Id;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.ServiceId;
-import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.State;
 import io.swarm4j.store.StoreTransaction;
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * @param name the name that was looked up, or an empty string if the query has no name
  * @param id the object, owner, service or node that the query refers to, or null if there is none
  */
-@SinceLevel(5)
 public record ReadKey(
     Query query, @Nullable String scope, String kind, String name, @Nullable Id id) {
   /**

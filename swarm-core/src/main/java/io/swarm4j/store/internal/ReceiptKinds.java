@@ -8,8 +8,6 @@ import io.swarm4j.model.StoredRecord;
  * so that a retry is not applied again.
  */
 public final class ReceiptKinds {
-  /** The feature level that has introduced transactions, which always store a receipt. */
-  private static final int LEVEL = 3;
 
   /** The kind of the receipts for requests with a user-supplied request id. */
   public static final String OF_REQUESTS = StoredRecord.RESERVED + "request";
@@ -18,12 +16,10 @@ public final class ReceiptKinds {
   public static final String OF_WRITES = StoredRecord.RESERVED + "write";
 
   /** The receipts of {@link #OF_REQUESTS}, whose value is the fingerprint of a transaction. */
-  public static final RecordKind<Payload> REQUESTS =
-      RecordKind.of(OF_REQUESTS, LEVEL, RecordFormat.BYTES);
+  public static final RecordKind<Payload> REQUESTS = RecordKind.of(OF_REQUESTS, RecordFormat.BYTES);
 
   /** The receipts of {@link #OF_WRITES}, whose value is a fingerprint or empty. */
-  public static final RecordKind<Payload> WRITES =
-      RecordKind.of(OF_WRITES, LEVEL, RecordFormat.BYTES);
+  public static final RecordKind<Payload> WRITES = RecordKind.of(OF_WRITES, RecordFormat.BYTES);
 
   private ReceiptKinds() {}
 

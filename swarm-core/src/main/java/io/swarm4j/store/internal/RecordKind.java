@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * private static final RecordKind<Stops> STOPS =
  *     RecordKind.of(
- *         StoredRecord.RESERVED + "last-slots", 10, RecordFormat.encoded(Stops.class));
+ *         StoredRecord.RESERVED + "last-slots", RecordFormat.encoded(Stops.class));
  * }</pre>
  *
  * <p>{@code StoredRecordsTest} finds these constants, and requires pinned bytes and a row in {@code
@@ -38,29 +38,28 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordKind<T> {
   private final String name;
-  private final int level;
+
   private final RecordFormat<T> format;
   private final String scope;
   private final boolean ignoresConfinement;
 
   private RecordKind(
-      String name, int level, RecordFormat<T> format, String scope, boolean ignoresConfinement) {
+      String name, RecordFormat<T> format, String scope, boolean ignoresConfinement) {
     this.name = name;
-    this.level = level;
+
     this.format = format;
     this.scope = scope;
     this.ignoresConfinement = ignoresConfinement;
   }
 
   /**
-   * Declares a kind.
+   * Declares a kind. If the previous release would do harm by ignoring a new kind, the owner must
+   * check or raise the swarm's feature level before it writes.
    *
    * @param name the name, which begins with {@link StoredRecord#RESERVED}
-   * @param level the feature level from which the kind is written. The owner must check or raise
-   *     the swarm's level before it writes
    */
-  public static <T> RecordKind<T> of(String name, int level, RecordFormat<T> format) {
-    return new RecordKind<>(name, level, format, Scope.DEFAULT, false);
+  public static <T> RecordKind<T> of(String name, RecordFormat<T> format) {
+    return new RecordKind<>(name, format, Scope.DEFAULT, false);
   }
 
   /**
@@ -68,31 +67,22 @@ public final class RecordKind<T> {
    * expose the records of other scopes to a tenant.
    */
   public RecordKind<T> fromAnyScope() {
-    return new RecordKind<>(name, level, format, scope, true);
+    return new RecordKind<>(name, format, scope, true);
   }
 
   /** Returns this kind for the records of the given scope. */
   public RecordKind<T> in(String otherScope) {
-    return new RecordKind<>(name, level, format, otherScope, ignoresConfinement);
+    return new RecordKind<>(name, format, otherScope, ignoresConfinement);
   }
 
   /** Returns the member of this family whose name ends with the given suffix. */
   public RecordKind<T> with(Object suffix) {
     // Many records share one kind, and would otherwise each retain a copy of its name.
-    return new RecordKind<>((name + suffix).intern(), level, format, scope, ignoresConfinement);
+    return new RecordKind<>((name + suffix).intern(), format, scope, ignoresConfinement);
   }
 
   public String name() {
     return name;
-  }
-
-  public int level() {
-    return level;
-  }
-
-  /** Checks whether the swarm has the feature level at which this kind is written. */
-  public boolean isAvailable(State state) {
-    return state.cluster().featureLevel() >= level;
   }
 
   /** Checks whether an object is a record of this kind or family. */

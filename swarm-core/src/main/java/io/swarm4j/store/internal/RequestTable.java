@@ -23,10 +23,7 @@ public record RequestTable(PersistentMap<String, RequestQueue> queues, int count
   public static final RequestTable EMPTY = new RequestTable(PersistentMap.empty(), 0, 0);
 
   static final RecordKind<QueuedRequest> RECORDS =
-      RecordKind.of(
-          StoredRecord.RESERVED + "queue.",
-          QueuedRequest.LEVEL,
-          RecordFormat.encoded(QueuedRequest.class));
+      RecordKind.of(StoredRecord.RESERVED + "queue.", RecordFormat.encoded(QueuedRequest.class));
 
   /** Returns the requests of a scope. The read is not recorded for conflict detection. */
   public static RequestTable of(State state, String scope) {

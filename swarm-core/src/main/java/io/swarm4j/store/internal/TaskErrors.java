@@ -24,10 +24,10 @@ import java.util.function.Function;
  * Removes secrets and other sensitive values from the error text of a task's status before it is
  * shown to users.
  *
- * <p>Agents already redact the statuses that they report, but agents of version 0.2.0 did not. This
- * class therefore redacts the text again, using the sensitive values in the current state. That is
- * impossible if a secret that the task used has been deleted. The text is then {@linkplain
- * Disclosure#summary reduced to well-known failure phrases}.
+ * <p>Agents already redact the statuses that they report, but version 0.2.0 has stored statuses
+ * without that. This class therefore redacts the text again, using the sensitive values in the
+ * current state. That is impossible if a secret that the task used has been deleted. The text is
+ * then {@linkplain Disclosure#summary reduced to well-known failure phrases}.
  */
 public final class TaskErrors {
 

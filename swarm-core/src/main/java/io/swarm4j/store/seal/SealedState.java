@@ -36,20 +36,14 @@ import java.util.Queue;
  * magic      8 bytes
  * each block length (4 bytes, negated for the last block), then the encrypted block
  * plaintext  the revision (in the first block only), then the objects, each preceded by its
- *            length. From feature level 2 on, the parts of the change history follow, each
- *            preceded by its negated length.
+ *            length. The parts of the change history follow, each preceded by its negated
+ *            length.
  * </pre>
  */
 @Internal
 public final class SealedState {
   private static final long MAGIC = 0x53574D344A534E31L; // The ASCII bytes of "SWM4JSN1".
   private static final int BLOCK = 256 << 10;
-
-  /**
-   * The first feature level at which snapshots include the change history. The feature level is the
-   * version of the data format that all nodes of the swarm understand.
-   */
-  private static final int WITH_HISTORY = 2;
 
   private static final int MAX_BLOCK = 1 << 30;
 
@@ -92,13 +86,12 @@ public final class SealedState {
         writeBlock(out, block, number++, false);
       }
     }
-    if (state.cluster().featureLevel() >= WITH_HISTORY) {
-      for (byte[] part : StoredHistory.parts(state)) {
-        clear.writeInt(-part.length);
-        clear.write(part);
-        if (block.size() >= BLOCK) {
-          writeBlock(out, block, number++, false);
-        }
+
+    for (byte[] part : StoredHistory.parts(state)) {
+      clear.writeInt(-part.length);
+      clear.write(part);
+      if (block.size() >= BLOCK) {
+        writeBlock(out, block, number++, false);
       }
     }
     writeBlock(out, block, number, true);

@@ -68,7 +68,7 @@ public final class ClaimedVolumes {
   /** Returns the claimed volumes of a node, from the view of the whole swarm. */
   public static Set<Held> on(View view, NodeId node) {
     ClaimedVolumes claimed = new ClaimedVolumes(view);
-    return VolumeClaims.recordedOrInferred(view).stream()
+    return view.volumes().stream()
         .filter(volume -> volume.home().equals(node) && claimed.contains(volume))
         .map(volume -> HeldVolumes.key(view, volume))
         .collect(Collectors.toSet());

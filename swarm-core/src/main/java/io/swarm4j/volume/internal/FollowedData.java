@@ -110,10 +110,8 @@ public final class FollowedData {
    */
   static @Nullable Volume of(State state, VolumeName name) {
     Service service = state.service(name.service());
-    if (service == null
-        || !name.follows()
-        || !VolumeCopies.areTracked(state)
-        || !name.isChecked(state, service.scope())) {
+    if (service == null || !name.follows() || !name.isChecked(state, service.scope())) {
+
       return null;
     }
     boolean required = DataPolicies.isRequired(state, service.id(), service.spec());

@@ -21,8 +21,7 @@ import java.util.TreeSet;
  */
 public final class JoinOrder {
   private static final RecordKind<List<String>> MISDATED =
-      RecordKind.of(
-          StoredRecord.RESERVED + "misdated-volumes", 7, RecordFormat.lines(line -> line));
+      RecordKind.of(StoredRecord.RESERVED + "misdated-volumes", RecordFormat.lines(line -> line));
 
   private JoinOrder() {}
 
@@ -46,9 +45,7 @@ public final class JoinOrder {
   }
 
   private static void note(Transaction tx, Node node, Volume volume, boolean joinedAfter) {
-    if (node.hostname().equals(volume.hostname())
-        && !node.id().equals(volume.home())
-        && MISDATED.isAvailable(tx)) {
+    if (node.hostname().equals(volume.hostname()) && !node.id().equals(volume.home())) {
       Set<String> volumes = misdated(tx, node);
       String id = volume.id().toString();
       if (seemsLater(node, volume) == joinedAfter ? volumes.remove(id) : volumes.add(id)) {

@@ -9,7 +9,6 @@ import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.FenceLabels;
-import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.RecordFormat;
@@ -30,17 +29,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LabelledVolumes {
   private static final RecordKind<List<String>> SHARED =
-      RecordKind.of(
-              StoredRecord.RESERVED + "shared-volumes",
-              FormerTexts.TYPED_LEVEL,
-              RecordFormat.lines(line -> line))
+      RecordKind.of(StoredRecord.RESERVED + "shared-volumes", RecordFormat.lines(line -> line))
           .fromAnyScope();
 
   /** The volumes that a node has last found to be shared. These records outlive the services. */
   private static final RecordKind<String> SHARED_NAMES =
-      RecordKind.of(
-              StoredRecord.RESERVED + "shared-volume-name", VolumeCopies.LEVEL, RecordFormat.TEXT)
-          .fromAnyScope();
+      RecordKind.of(StoredRecord.RESERVED + "shared-volume-name", RecordFormat.TEXT).fromAnyScope();
 
   private LabelledVolumes() {}
 
@@ -94,7 +88,7 @@ public final class LabelledVolumes {
   /** Records whether the task's node has found a labelled volume to be local, if it has checked. */
   static void note(Transaction tx, Task task, VolumeName name) {
     List<String> targets = localTargets(task);
-    if (targets == null || name.hasDevice() || !TaskGrants.areStored(tx)) {
+    if (targets == null || name.hasDevice()) {
       return;
     }
     List<String> local = targets.stream().map(FenceLabels::normalized).toList();
@@ -104,9 +98,7 @@ public final class LabelledVolumes {
       SHARED_NAMES.delete(tx, key(tx, name));
     } else {
       shared.add(name.source());
-      if (VolumeCopies.areTracked(tx)) {
-        SHARED_NAMES.put(tx, key(tx, name), name.source());
-      }
+      SHARED_NAMES.put(tx, key(tx, name), name.source());
     }
     if (shared.isEmpty()) {
       forget(tx, name.service());

@@ -31,17 +31,18 @@ import org.jspecify.annotations.Nullable;
  * other slots are older.
  *
  * <p>The stops are stored for each volume, so that a renamed service finds them. Nothing is stored
- * for a service that has only ever had slot 1. Leaders of 0.10.0 ignore these records, so a stop
- * from below {@link #LEVEL} may be outdated, and never chooses a slot. This class is stateless.
+ * for a service that has only ever had slot 1. This class is stateless.
  */
 public final class LastSlots {
-  private static final int LEVEL = 11;
+  /**
+   * The lowest level of a stop that chooses slots. Leaders of 0.10.0 ignored these records, so an
+   * older stop may be outdated.
+   */
+  private static final int RELIABLE_LEVEL = 11;
+
   private static final SlotKey FIRST = new SlotKey.Numbered(1);
   private static final RecordKind<Stops> RECORDS =
-      RecordKind.of(
-              StoredRecord.RESERVED + "last-slots",
-              VolumeCopies.LEVEL,
-              RecordFormat.encoded(Stops.class))
+      RecordKind.of(StoredRecord.RESERVED + "last-slots", RecordFormat.encoded(Stops.class))
           .fromAnyScope();
 
   /** The content of a record, which has the latest stop of each service that mounts one volume. */
@@ -90,9 +91,7 @@ public final class LastSlots {
    */
   public static void stopping(Transaction tx, Service service, ServiceSpec spec) {
     NavigableSet<Integer> slots =
-        spec.mode() instanceof ServiceMode.Replicated && VolumeCopies.areTracked(tx)
-            ? current(tx, service)
-            : new TreeSet<>();
+        spec.mode() instanceof ServiceMode.Replicated ? current(tx, service) : new TreeSet<>();
     if (slots.isEmpty()) {
       return;
     }
@@ -125,7 +124,7 @@ public final class LastSlots {
    */
   public static List<Integer> toResume(State state, Service service) {
     Stop stop = DataPolicies.hasLocalData(service.spec()) ? latest(state, service) : null;
-    return stop == null || stop.level() < LEVEL || !current(state, service).isEmpty()
+    return stop == null || stop.level() < RELIABLE_LEVEL || !current(state, service).isEmpty()
         ? List.of()
         : List.copyOf(stop.slots());
   }

@@ -19,9 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the {@link VolumeManifest} of one node's session current. The first manifest is complete.
- * Later ones have only the changes if the swarm's feature level allows that, so that their cost
- * does not grow with the number of the node's volumes. This class is confined to the manager's
- * loop.
+ * Later ones have only the changes, so that their cost does not grow with the number of the node's
+ * volumes. This class is confined to the manager's loop.
  */
 public final class ManifestSender {
   private final NodeId node;
@@ -29,7 +28,7 @@ public final class ManifestSender {
   private final Map<VolumeId, Entry> changed = new LinkedHashMap<>();
   private final List<Held> removed = new ArrayList<>();
   private List<VolumeManifest.Probe> probes = List.of();
-  private boolean begun;
+
   private boolean unsent;
   private boolean complete;
   private long revision;
@@ -42,13 +41,9 @@ public final class ManifestSender {
   void begin(View view, Set<VolumeId> volumes) {
     Set<VolumeId> all = new LinkedHashSet<>(volumes);
     all.addAll(entries.keySet());
-    begun = true;
+
     complete = true;
     update(view, all);
-  }
-
-  boolean hasBegun() {
-    return begun;
   }
 
   /** Reads the node's probes and the given volumes again, which may have been released. */
@@ -78,7 +73,6 @@ public final class ManifestSender {
       probes = open;
       revision = view.revision();
       unsent = true;
-      complete |= view.cluster().featureLevel() < VolumeManifest.LEVEL_OF_CHANGES;
     }
   }
 

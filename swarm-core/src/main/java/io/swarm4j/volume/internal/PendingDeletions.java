@@ -9,7 +9,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.internal.LevelRaise;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +29,7 @@ public final class PendingDeletions {
    * @param volume the name of the volume, or an empty string for all volumes of the scope
    */
   public static void add(Transaction tx, NodeId node, String scope, String volume) {
-    LevelRaise.require(tx, DELETIONS.level(), "deleting the data of a volume");
+
     if (tx.node(node) != null) {
       String name = name(tx, scope, volume);
       tx.put(DELETIONS.with(node).record(name, name));

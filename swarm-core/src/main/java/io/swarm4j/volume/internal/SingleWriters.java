@@ -28,10 +28,7 @@ import java.util.stream.Stream;
  */
 public final class SingleWriters {
   private static final RecordKind<List<String>> USED =
-      RecordKind.of(
-          StoredRecord.RESERVED + "single-writer",
-          FenceLabels.LEVEL,
-          RecordFormat.lines(line -> line));
+      RecordKind.of(StoredRecord.RESERVED + "single-writer", RecordFormat.lines(line -> line));
 
   private SingleWriters() {}
 

@@ -69,9 +69,7 @@ record SlotData(List<Volume> copies, boolean claimed, int slot) {
 
   private static List<Volume> ofOthers(State state, VolumeName name, boolean required, int slot) {
     List<Volume> shared = ClaimLookup.shared(state, name, required);
-    if (!VolumeCopies.areTracked(state)) {
-      return shared.stream().limit(1).toList();
-    }
+
     List<Volume> written = where(shared, copy -> VolumeCopies.writers(state, copy).contains(slot));
     if (written.isEmpty() && name.isPlain()) {
       written = ofOneOtherSlot(state, name, required);
@@ -197,7 +195,7 @@ record SlotData(List<Volume> copies, boolean claimed, int slot) {
    */
   @Nullable String obstacle(State state, @Nullable NodeId node) {
     Volume best = best();
-    if (best == null || !VolumeCopies.areTracked(state)) {
+    if (best == null) {
       return null;
     } else if (copies.size() > 1) {
       return "the copies of volume "

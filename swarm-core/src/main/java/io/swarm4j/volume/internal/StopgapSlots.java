@@ -28,10 +28,7 @@ import java.util.stream.Stream;
  */
 public final class StopgapSlots {
   private static final RecordKind<List<Integer>> RECORDS =
-      RecordKind.of(
-              StoredRecord.RESERVED + "stopgap-slots",
-              VolumeCopies.LEVEL,
-              RecordFormat.lines(Integer::valueOf))
+      RecordKind.of(StoredRecord.RESERVED + "stopgap-slots", RecordFormat.lines(Integer::valueOf))
           .fromAnyScope();
 
   private StopgapSlots() {}
@@ -74,9 +71,7 @@ public final class StopgapSlots {
 
   /** Records for each of the slots that a service is about to get whether it is a stopgap. */
   public static void creating(Transaction tx, Service service, int[] numbers) {
-    if (numbers.length == 0
-        || !DataPolicies.hasLocalData(service.spec())
-        || !VolumeCopies.areTracked(tx)) {
+    if (numbers.length == 0 || !DataPolicies.hasLocalData(service.spec())) {
       return;
     }
     int oldestWaiting =

@@ -8,7 +8,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.FenceLabels;
-import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.RecordFormat;
@@ -31,7 +30,6 @@ public final class StorageClaims {
   private static final RecordKind<Claim> RECORDS =
       RecordKind.of(
               StoredRecord.RESERVED + "storage-claim",
-              FormerTexts.TYPED_LEVEL,
               RecordFormat.fields("\0", Claim::fields, Claim::parse))
           .fromAnyScope();
 
@@ -103,11 +101,8 @@ public final class StorageClaims {
    */
   public static void keep(Transaction tx, Task task) {
     NodeId node = task.nodeId();
-    if (node != null
-        && tx.node(node) != null
-        && isOnNode(task)
-        && TaskGrants.areStored(tx)
-        && mayWrite(tx, task)) {
+    if (node != null && tx.node(node) != null && isOnNode(task) && mayWrite(tx, task)) {
+
       SharedStorage storage = SharedStorage.of(tx, task);
       if (!storage.written().isEmpty()) {
         RECORDS.put(

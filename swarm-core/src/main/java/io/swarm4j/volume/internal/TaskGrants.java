@@ -6,11 +6,9 @@ import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.internal.LevelRaise;
 import io.swarm4j.store.internal.RecordFormat;
 import io.swarm4j.store.internal.RecordKind;
 import java.time.Duration;
@@ -24,14 +22,12 @@ import org.jspecify.annotations.Nullable;
  * Remembers what leaders have granted to a task, as far as the task and its service no longer show
  * it. Few tasks need such a record, which is deleted when the task ends.
  *
- * <p>Below feature level {@value FormerTexts#TYPED_LEVEL}, nothing is recorded, and the answers
- * come from the task's status and the service's history. This class is stateless.
+ * <p>This class is stateless.
  */
 public final class TaskGrants {
   private static final RecordKind<Grant> RECORDS =
       RecordKind.of(
               StoredRecord.RESERVED + "task-grant",
-              FormerTexts.TYPED_LEVEL,
               RecordFormat.fields("\n", Grant::fields, (task, fields) -> Grant.parse(fields)))
           .fromAnyScope();
 
@@ -62,11 +58,6 @@ public final class TaskGrants {
 
   private TaskGrants() {}
 
-  /** Checks whether the swarm's feature level allows typed states of storage and fences. */
-  public static boolean areStored(State state) {
-    return RECORDS.isAvailable(state);
-  }
-
   /** Checks whether the task is known not to have been ordered to run. */
   public static boolean wasNeverReleased(State state, Task task) {
     if (task.state().isAfter(TaskState.READY)) {
@@ -74,9 +65,7 @@ public final class TaskGrants {
     } else if (task.isDesiredAlive()) {
       return task.desiredState() == TaskState.READY;
     }
-    return areStored(state)
-        ? of(state, task).withheld()
-        : FormerTexts.wasNeverStarted(task.status());
+    return of(state, task).withheld();
   }
 
   /** Records that a task which was never ordered to run is now ordered to stop. */
@@ -90,21 +79,7 @@ public final class TaskGrants {
    */
   public static Duration longestStopGrace(State state, Task task) {
     Duration current = state.stopGraceOf(task);
-    return task.isDesiredAlive()
-        ? current
-        : longer(
-            current,
-            areStored(state) ? of(state, task).stopGrace() : longestInHistory(state, task));
-  }
-
-  private static Duration longestInHistory(State state, Task task) {
-    Service service = state.service(task.serviceId());
-    return service == null
-        ? Duration.ZERO
-        : service.history().stream()
-            .filter(revision -> revision.version() > task.specVersion())
-            .map(revision -> stopGrace(revision.spec()))
-            .reduce(Duration.ZERO, TaskGrants::longer);
+    return task.isDesiredAlive() ? current : longer(current, of(state, task).stopGrace());
   }
 
   private static Duration stopGrace(ServiceSpec spec) {
@@ -115,7 +90,8 @@ public final class TaskGrants {
     return Collections.max(List.of(one, other));
   }
 
-  private static void keepStopGrace(Transaction tx, Task task, Duration grace) {
+  /** Records a stop grace period that the node of a stopping fenced task may have received. */
+  public static void keepStopGrace(Transaction tx, Task task, Duration grace) {
     if (task.holdsNode()
         && !task.isDesiredAlive()
         && tx.specOf(task).isFenced()
@@ -156,20 +132,8 @@ public final class TaskGrants {
           tx.tasksOf(after.id()).forEach(task -> keepStopGrace(tx, task, stopGrace(before.spec())));
           any = true;
         }
-      } else if (LevelRaise.reaches(change, FormerTexts.TYPED_LEVEL)) {
-        tx.tasks().stream()
-            .filter(task -> task.holdsNode() && !task.isDesiredAlive())
-            .toList()
-            .forEach(task -> convert(tx, task));
       }
     }
-  }
-
-  private static void convert(Transaction tx, Task task) {
-    if (FormerTexts.wasNeverStarted(task.status())) {
-      withhold(tx, task);
-    }
-    keepStopGrace(tx, task, longestInHistory(tx, task));
   }
 
   /** Deletes the records of tasks whose end the previous leader has not followed. */
@@ -187,13 +151,11 @@ public final class TaskGrants {
   }
 
   private static void update(Transaction tx, Task task, UnaryOperator<Grant> change) {
-    if (areStored(tx)) {
-      Grant grant = change.apply(of(tx, task));
-      if (grant.equals(Grant.NONE)) {
-        RECORDS.delete(tx, task.id());
-      } else {
-        RECORDS.put(tx, task.id(), grant);
-      }
+    Grant grant = change.apply(of(tx, task));
+    if (grant.equals(Grant.NONE)) {
+      RECORDS.delete(tx, task.id());
+    } else {
+      RECORDS.put(tx, task.id(), grant);
     }
   }
 }

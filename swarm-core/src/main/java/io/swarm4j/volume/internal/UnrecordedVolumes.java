@@ -57,7 +57,6 @@ public final class UnrecordedVolumes {
   private static final RecordKind<List<Held>> RECORDS =
       RecordKind.of(
           StoredRecord.RESERVED + "unrecorded-volumes",
-          VolumeCatalog.LEVEL,
           RecordFormat.fields(
               "\n",
               volumes -> volumes.stream().map(UnrecordedVolumes::field).toList(),
@@ -79,7 +78,7 @@ public final class UnrecordedVolumes {
    */
   public static void report(Transaction tx, NodeId id, List<Held> held) {
     Node node = tx.node(id);
-    if (node == null || !VolumeCatalog.isStored(tx)) {
+    if (node == null) {
       return;
     }
     Set<Held> before = of(tx, id);

@@ -7,7 +7,6 @@ import io.swarm4j.model.Volume;
 import io.swarm4j.model.Volume.Claim;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.internal.LevelRaise;
 import io.swarm4j.store.internal.VolumeIndex;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,7 +37,7 @@ public record VolumeAcceptance(List<Volume> sources, Volume target) {
    *     or the node's copy holds the data of another slot
    */
   public static VolumeAcceptance of(Transaction tx, List<Volume> named, Node node) {
-    LevelRaise.require(tx, VolumeCopies.LEVEL, "accepting a copy of a volume");
+
     Volume first = named.get(0);
     List<Volume> claimed =
         tx.in(first.scope()).volumes().stream()

@@ -17,18 +17,8 @@ import org.jspecify.annotations.Nullable;
  * the swarm forget on which node their data is.
  */
 public final class VolumeCatalog {
-  /**
-   * The lowest feature level at which the swarm stores volumes. The feature level is the version of
-   * the data format that all nodes understand.
-   */
-  public static final int LEVEL = 3;
 
   private VolumeCatalog() {}
-
-  /** Returns whether the swarm has reached the feature level at which it stores volumes. */
-  public static boolean isStored(State state) {
-    return state.cluster().featureLevel() >= LEVEL;
-  }
 
   /**
    * Returns the volume that {@code name} or {@code name@node} refers to, or null if there is none.
@@ -92,19 +82,11 @@ public final class VolumeCatalog {
    * Deletes the record of a volume, so that the slots that used it can start on any node with an
    * empty volume, unless another copy has diverged from it. The data on the node is not deleted.
    *
-   * @throws ConflictException if a task uses the volume, or the swarm's feature level is too low to
-   *     store volumes
+   * @throws ConflictException if a task uses the volume
    */
   public static void release(Transaction tx, Volume volume) {
     requireUnused(tx, volume);
-    if (!isStored(tx)) {
-      throw new ConflictException(
-          "volume "
-              + volume.qualifiedName()
-              + " cannot be released before the swarm's upgrade is finished: it is at feature level "
-              + tx.cluster().featureLevel()
-              + "; call Swarm.finishUpgrade, or run swarm4j finish-upgrade");
-    }
+
     DivergedCopies.passOn(tx, volume);
     tx.delete(volume.id());
   }

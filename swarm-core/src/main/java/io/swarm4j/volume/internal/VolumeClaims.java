@@ -3,7 +3,6 @@ package io.swarm4j.volume.internal;
 import io.swarm4j.agent.internal.CopyFacts;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
@@ -12,10 +11,7 @@ import io.swarm4j.model.Volume;
 import io.swarm4j.model.Volume.Claim;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.State;
-import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.View;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -46,7 +42,7 @@ public final class VolumeClaims {
    */
   public static void assigned(Transaction tx, Task task) {
     // A task that will wait for one volume must not tie its other volumes to this node.
-    if (VolumeCatalog.isStored(tx) && !StartConditions.awaitsDecision(tx, task)) {
+    if (!StartConditions.awaitsDecision(tx, task)) {
       record(tx, task, Occasion.ASSIGNED);
     }
   }
@@ -92,22 +88,11 @@ public final class VolumeClaims {
   }
 
   /**
-   * Creates the stored volume objects for all existing services. The location of each volume is
-   * inferred from the nodes on which the service's tasks have run. This is needed when a swarm is
-   * upgraded from a feature level that did not store volumes.
+   * Records the node of a task that ran before the swarm stored volumes as their home, unless the
+   * task's slot has a home already.
    */
-  public static void adopt(Transaction tx) {
-    for (Service service : tx.services()) {
-      if (DataPolicies.hasLocalDataInAnySpec(service)) {
-        tx.tasksOf(service.id()).stream()
-            .filter(VolumeClaims::hasRun)
-            .sorted(
-                Comparator.comparing(VolumeClaims::isActive)
-                    .thenComparingLong(Task::generation)
-                    .reversed())
-            .forEach(task -> record(tx, task, Occasion.ADOPTED));
-      }
-    }
+  public static void adopt(Transaction tx, Task task) {
+    record(tx, task, Occasion.ADOPTED);
   }
 
   /**
@@ -220,9 +205,7 @@ public final class VolumeClaims {
         LabelledVolumes.note(tx, task, name);
       }
       if (!name.hasHome(tx, DataPolicies.isRequired(tx, task))) {
-        // Below the level at which nodes report local volumes, the claim may be the only trace of
-        // the data.
-        if (name.hasDevice() || (name.isLabelled() && TaskGrants.areStored(tx))) {
+        if (name.hasDevice() || name.isLabelled()) {
           forgetHome(tx, name);
         }
       } else if (name.outlivesTask() && (!name.isLabelled() || LabelledVolumes.areReported(task))) {
@@ -232,9 +215,9 @@ public final class VolumeClaims {
   }
 
   /**
-   * Gives the labelled volumes of a slot their homes when the swarm reaches the feature level for
-   * that. The slot's tasks were free to move until then, so a claim from the time before the label
-   * may point to outdated data. The newest task that has run decides.
+   * Gives the labelled volumes of a slot their homes, in a state that an earlier version has
+   * stored. That version let the slot's tasks move freely, so a claim from the time before the
+   * label may point to outdated data. The newest task that has run decides.
    */
   public static void adoptLabelled(Transaction tx, ServiceId service, SlotKey slot) {
     Task newest =
@@ -324,7 +307,7 @@ public final class VolumeClaims {
       }
     }
     Volume here = ClaimLookup.own(tx, name);
-    if (here != null && occasion == Occasion.STARTED && VolumeCopies.areTracked(tx)) {
+    if (here != null && occasion == Occasion.STARTED) {
       started(tx, task, name, here, doubtful, required);
     }
   }
@@ -335,7 +318,7 @@ public final class VolumeClaims {
    */
   private static boolean isGuest(
       State state, Task task, Node node, VolumeName name, Occasion occasion) {
-    if (!name.follows() || occasion == Occasion.ADOPTED || !VolumeCopies.areTracked(state)) {
+    if (!name.follows() || occasion == Occasion.ADOPTED) {
       return false;
     }
     Volume here = ClaimLookup.on(state, task.scope(), name.source(), node);
@@ -475,24 +458,8 @@ public final class VolumeClaims {
   }
 
   /** Returns whether the task has had a container on a node. */
-  static boolean hasRun(Task task) {
+  public static boolean hasRun(Task task) {
     return task.nodeId() != null
         && (task.status().container() != null || task.state().isAfter(TaskState.STARTING));
-  }
-
-  /**
-   * Returns all volumes. A swarm below feature level 3 does not store volumes. For such a swarm,
-   * this method derives the volumes from the existing tasks, and returns what an upgrade to level 3
-   * would store.
-   */
-  public static List<Volume> recordedOrInferred(View view) {
-    if (VolumeCatalog.isStored(view)) {
-      return view.volumes();
-    }
-    Instant at = view.cluster().meta().updatedAt();
-    StoreTransaction scratch = new StoreTransaction(view, at, Integer.MAX_VALUE);
-    scratch.put(view.cluster().withFeatureLevel(VolumeCatalog.LEVEL));
-    adopt(scratch);
-    return scratch.volumes();
   }
 }

@@ -31,22 +31,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the {@link CopyFacts} of each volume. Below the feature level for that, nothing is stored,
- * and each volume has the facts of a copy whose age is unknown. This class is stateless.
+ * Stores the {@link CopyFacts} of each volume. A volume without stored facts counts as a copy whose
+ * age is unknown. This class is stateless.
  */
 public final class VolumeCopies {
-  public static final int LEVEL = LostRevisions.LEVEL;
   static final RecordKind<CopyFacts> RECORDS =
-      RecordKind.of(
-              StoredRecord.RESERVED + "volume-copy", LEVEL, RecordFormat.encoded(CopyFacts.class))
+      RecordKind.of(StoredRecord.RESERVED + "volume-copy", RecordFormat.encoded(CopyFacts.class))
           .fromAnyScope();
 
   private VolumeCopies() {}
-
-  /** Checks whether the swarm has the feature level at which nodes check their volumes. */
-  public static boolean areTracked(State state) {
-    return RECORDS.isAvailable(state);
-  }
 
   /** Checks whether a change concerns the facts of a copy. */
   public static boolean isOfFacts(Change change) {
@@ -65,12 +58,10 @@ public final class VolumeCopies {
   }
 
   static void update(Transaction tx, Volume volume, UnaryOperator<CopyFacts> change) {
-    if (areTracked(tx)) {
-      CopyFacts before = of(tx, volume);
-      CopyFacts after = change.apply(before);
-      if (!after.equals(before)) {
-        RECORDS.put(tx, volume.id(), after);
-      }
+    CopyFacts before = of(tx, volume);
+    CopyFacts after = change.apply(before);
+    if (!after.equals(before)) {
+      RECORDS.put(tx, volume.id(), after);
     }
   }
 
@@ -142,7 +133,7 @@ public final class VolumeCopies {
 
   /** Records the current policies of services in their volumes, where they outlast the services. */
   public static void followPolicies(Transaction tx, List<Volume> volumes) {
-    for (Volume volume : areTracked(tx) ? volumes : List.<Volume>of()) {
+    for (Volume volume : volumes) {
       for (Claim claim : volume.claims()) {
         Service service = tx.in(volume.scope()).serviceNamed(claim.service());
         if (service != null) {
@@ -173,9 +164,7 @@ public final class VolumeCopies {
    * diverged.
    */
   public static void report(Transaction tx, NodeId node, VolumeReport report) {
-    if (!areTracked(tx)) {
-      return;
-    }
+
     report.answers().forEach(answer -> VolumeProbes.answer(tx, node, answer));
     for (VolumeReport.Sighting sighting : report.sightings()) {
       String scope = HeldVolumes.scopeName(tx, sighting.volume());

@@ -1,6 +1,5 @@
 package io.swarm4j.volume.internal;
 
-import io.swarm4j.agent.internal.ImageVolumes;
 import io.swarm4j.agent.internal.VolumeNeeds;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
@@ -16,7 +15,6 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.Encoded;
-import io.swarm4j.store.internal.LevelRaise;
 import io.swarm4j.store.internal.VolumeIndex;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -35,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * commit changes that. An instance serves one term of leadership, on the manager's loop.
  */
 public final class VolumeFeed {
-  private static final Affected NOTHING = new Affected(Map.of(), false, List.of());
 
   /** The conditions that were last sent for each task with local volumes that has yet to start. */
   private final Map<TaskId, VolumeNeeds> unstarted = new LinkedHashMap<>();
@@ -46,10 +43,9 @@ public final class VolumeFeed {
    * What a commit may have changed.
    *
    * @param volumes the nodes whose manifests may have changed, each with the affected volumes
-   * @param complete whether those nodes need complete manifests
    * @param tasks the tasks whose assignments must be sent again
    */
-  public record Affected(Map<NodeId, Set<VolumeId>> volumes, boolean complete, List<Task> tasks) {}
+  public record Affected(Map<NodeId, Set<VolumeId>> volumes, List<Task> tasks) {}
 
   /** The volumes of each node, and those that each service has ever used. */
   private static final class Index {
@@ -87,11 +83,7 @@ public final class VolumeFeed {
 
   /** Prepares the manifest of a session whose node a commit has affected. */
   public void update(View view, ManifestSender sender, Affected affected) {
-    if (affected.complete() || !sender.hasBegun()) {
-      begin(view, sender);
-    } else {
-      sender.update(view, affected.volumes().getOrDefault(sender.node(), Set.of()));
-    }
+    sender.update(view, affected.volumes().getOrDefault(sender.node(), Set.of()));
   }
 
   private Index index(View view) {
@@ -105,9 +97,7 @@ public final class VolumeFeed {
 
   /** Returns the encoded conditions for a task's assignment, or null if the task has none. */
   public @Nullable Payload needs(View view, Task task) {
-    if (!DataPolicies.hasLocalData(view.specOf(task))
-        || !mayStart(task)
-        || !VolumeCopies.areTracked(view)) {
+    if (!DataPolicies.hasLocalData(view.specOf(task)) || !mayStart(task)) {
       return null;
     }
     VolumeNeeds needs = StartConditions.of(view, task);
@@ -122,18 +112,15 @@ public final class VolumeFeed {
   /** Returns what must be sent again after a commit. */
   public Affected follow(Commit commit) {
     View view = commit.after();
-    if (!VolumeCopies.areTracked(view)) {
-      index = null;
-      return NOTHING;
-    }
+
     Map<NodeId, Set<VolumeId>> volumes = new LinkedHashMap<>();
-    boolean complete = false;
+
     boolean mayChangeNeeds = false;
     boolean mayChangeHolds = false;
     for (Change change : commit.changes()) {
       if (!(change.latest() instanceof Task task)) {
         mayChangeNeeds |= !(change.latest() instanceof StoredRecord record) || record.isReserved();
-        complete |= LevelRaise.reaches(change, VolumeCopies.LEVEL);
+
         collect(commit, change, volumes);
       } else if (!unstarted.isEmpty() && (change.after() == null || !mayStart(task))) {
         unstarted.remove(task.id());
@@ -143,24 +130,7 @@ public final class VolumeFeed {
     }
     List<Task> tasks =
         mayChangeNeeds || mayChangeHolds ? withNewNeeds(view, !mayChangeNeeds) : List.of();
-    return new Affected(volumes, complete, withImageVolumes(commit, tasks));
-  }
-
-  /**
-   * Adds the running tasks with mounts once the swarm stores the volumes of images, so that nodes
-   * report them again.
-   */
-  private static List<Task> withImageVolumes(Commit commit, List<Task> tasks) {
-    View view = commit.after();
-    if (commit.changes().stream().noneMatch(each -> LevelRaise.reaches(each, ImageVolumes.LEVEL))) {
-      return tasks;
-    }
-    return Stream.concat(
-            tasks.stream(),
-            view.tasks().stream()
-                .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
-                .filter(task -> !view.specOf(task).task().container().mounts().isEmpty()))
-        .toList();
+    return new Affected(volumes, tasks);
   }
 
   private List<Task> withNewNeeds(View view, boolean onlyHeld) {
@@ -194,8 +164,6 @@ public final class VolumeFeed {
                 index(view).usedBy(service).stream().map(view::volume).filter(Objects::nonNull))
             .forEach(volume -> on(volume.home(), volumes).add(volume.id()));
       }
-    } else if (LevelRaise.reaches(change, VolumeCopies.LEVEL)) {
-      view.nodes().forEach(node -> on(node.id(), volumes));
     }
   }
 

@@ -10,7 +10,6 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -19,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the node that has the data of the local volumes of a service's slot. That node is called
- * the slot's home. It is read from the stored {@link Volume volumes}. Swarms below feature level 3
- * do not store volumes, so there it is derived from the slot's tasks.
+ * the slot's home. It is read from the stored {@link Volume volumes}.
  */
 public final class VolumeHomes {
   private VolumeHomes() {}
@@ -43,9 +41,7 @@ public final class VolumeHomes {
    */
   private static @Nullable NodeId home(
       State state, ServiceId service, ServiceSpec spec, SlotKey slot, boolean required) {
-    if (!VolumeCatalog.isStored(state)) {
-      return lastNode(state, service, slot);
-    }
+
     Volume shared = null;
     for (VolumeName name : VolumeName.of(service, spec, slot)) {
       if (!name.hasHome(state, required)) {
@@ -160,15 +156,6 @@ public final class VolumeHomes {
                 other.isSchedulable()
                     && !taken.contains(other.id())
                     && DataPolicies.allows(state.specOf(task), other));
-  }
-
-  private static @Nullable NodeId lastNode(State state, ServiceId service, SlotKey slot) {
-    return state.tasksIn(service, slot).stream()
-        .filter(VolumeClaims::hasRun)
-        .max(Comparator.comparingLong(Task::generation))
-        .map(Task::nodeId)
-        .filter(node -> state.node(node) != null)
-        .orElse(null);
   }
 
   /**

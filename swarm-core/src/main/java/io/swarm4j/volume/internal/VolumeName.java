@@ -68,7 +68,7 @@ record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String writ
    */
   boolean hasHome(State state, boolean required) {
     return isLabelled()
-        ? TaskGrants.areStored(state) && LabelledVolumes.mayBeLocal(state, this)
+        ? LabelledVolumes.mayBeLocal(state, this)
         : required || mounts().noneMatch(SharedStorage::isNetworkVolume);
   }
 

@@ -238,7 +238,6 @@ public final class VolumeNeighbors {
     Service service = tx.service(task.serviceId());
     if (service == null
         || !isWithin(tx, service, MAX_DEPLOYMENT)
-        || !VolumeCopies.areTracked(tx)
         || !DataPolicies.isRequired(tx, task)
         || VolumeName.checked(tx, task).isEmpty()) {
       return false;

@@ -21,10 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VolumeProbes {
   static final RecordKind<Question> RECORDS =
-      RecordKind.of(
-              StoredRecord.RESERVED + "volume-probe",
-              VolumeCopies.LEVEL,
-              RecordFormat.encoded(Question.class))
+      RecordKind.of(StoredRecord.RESERVED + "volume-probe", RecordFormat.encoded(Question.class))
           .fromAnyScope();
 
   /**

@@ -36,10 +36,7 @@ public final class WriterWarnings {
               + ", whose data stays on one node unless you have created that volume on shared storage; to let another node take over, mount a share"
               + (service != null && DataPolicies.isRequired(state, service.id(), spec)
                   ? ""
-                  : ", and to make the task wait for its node, set the label swarm4j.moves.local-data to requires")
-              + (TaskGrants.areStored(state)
-                  ? ""
-                  : ". The volume has no home until you run swarm4j finish-upgrade"));
+                  : ", and to make the task wait for its node, set the label swarm4j.moves.local-data to requires"));
     }
     for (Mount mount : spec.task().container().mounts()) {
       if (SharedStorage.isDeclared(spec, mount) && String.valueOf(mount.subpath()).contains("{{")) {

@@ -119,7 +119,7 @@ public final class ForwardedWrites implements Reconciler {
       return new Outcome(null, newest, refusal(failed, tx, request));
     }
     if (receipt != null) {
-      RequestReceipts.store(tx, receipt);
+      tx.put(receipt);
     }
     if (tx instanceof StoreTransaction turn) {
       turn.carries(request.number());

@@ -6,6 +6,7 @@ import io.swarm4j.model.Scope;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.orchestrator.internal.Migrations;
 import io.swarm4j.store.Authored;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
@@ -298,7 +299,7 @@ public final class Forwarder implements AutoCloseable {
         }
         boolean disproved =
             applied.sawEveryCommit(write.base(), manager.store().view().revision())
-                || (earlier.getsReceipt() && !RequestReceipts.mayBeDeleted(tx, write.base()));
+                || !RequestReceipts.mayBeDeleted(tx, write.base());
         if (!disproved) {
           throw RequestReceipts.outcomeUnknown();
         }
@@ -333,7 +334,26 @@ public final class Forwarder implements AutoCloseable {
       }
     }
 
+    /**
+     * Waits until the leader has migrated the state, which a leader of the previous release never
+     * does.
+     */
+    private void awaitMigration() {
+      View view = manager.store().view();
+      Runnable refuse =
+          () -> fail(new UnavailableException(Migrations.advice(view.cluster().featureLevel())));
+      if (Migrations.areBlocked(view)) {
+        refuse.run();
+      } else {
+        awaitRevision(view.revision() + 1, this::runFresh, refuse);
+      }
+    }
+
     private void runAsFollower() {
+      if (Migrations.arePending(manager.store().view())) {
+        confirmRead(this::awaitMigration, this::run);
+        return;
+      }
       if (!place.enter(ifCurrent(this::runAfterWaiting))) {
         return;
       }
@@ -399,8 +419,7 @@ public final class Forwarder implements AutoCloseable {
     }
 
     private void send(Write write, T value) {
-      int level = manager.store().view().cluster().featureLevel();
-      sent.add(new Sent<>(write, value, level >= RequestReceipts.HORIZON_LEVEL));
+      sent.add(new Sent<>(write, value));
       MonotonicTime sentAt = MonotonicTime.now(manager.loop());
       applied.expect(
           write.number(),
@@ -471,10 +490,8 @@ public final class Forwarder implements AutoCloseable {
    * A write that was sent to the leader.
    *
    * @param value the value that the request returned in the attempt that produced this write
-   * @param getsReceipt whether every manager that may be the leader would store a receipt when it
-   *     commits this write. A receipt is a record that the write was applied
    */
-  private record Sent<T>(Write write, T value, boolean getsReceipt) {}
+  private record Sent<T>(Write write, T value) {}
 
   /**
    * Wraps a request that runs on the leader, and records whether it wrote anything or threw an

@@ -27,8 +27,7 @@ public interface LeaderLink {
    * @param number the id of this write, which stays the same when the write is sent again
    * @param premises everything that the request has read if it is an application's transaction, or
    *     null for any other request
-   * @param reads the queries that the request has made on the follower's copy of the state. The
-   *     list is empty if the follower runs version 0.4.0
+   * @param reads the queries that the request has made on the follower's copy of the state
    * @param overwrites the written records whose concurrent changes are no conflict, see {@link
    *     Overwrites}
    * @param busyJobs the written jobs whose concurrent runs are no conflict
@@ -99,8 +98,7 @@ public interface LeaderLink {
    *
    * @param committed the revision that contains the write, or null if the write was rejected
    * @param newest the revision that the follower must reach before it runs the request again
-   * @param refusal why the write was rejected. It is null if the write was committed, or if the
-   *     leader runs version 0.5.0 or earlier
+   * @param refusal why the write was rejected. It is null if the write was committed
    */
   record Outcome(@Nullable Long committed, long newest, @Nullable WriteRefusal refusal) {
     public Outcome(@Nullable Long committed, long newest) {

@@ -2,7 +2,6 @@ package io.swarm4j.write.internal;
 
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.State;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param version the version of the object that was read, or 0 if the object did not exist; for a
  *     list of records, a hash of their ids and versions
  */
-@SinceLevel(3)
 public record Premise(Key key, long version) {
 
   /**

@@ -54,25 +54,10 @@ public final class RequestReceipts {
    */
   public static final Duration WRITE_RETENTION = Duration.ofMinutes(2);
 
-  /**
-   * The first feature level at which every leader stores the horizon. Each applied request leaves a
-   * receipt in the store, and old receipts are deleted. The horizon is the highest revision whose
-   * receipt has been deleted.
-   */
-  static final int HORIZON_LEVEL = 5;
-
-  /**
-   * The first feature level at which receipts are stored. A receipt is a record that proves that a
-   * request was applied. From this level on, every node hides receipts from the events that
-   * watchers receive.
-   */
-  private static final int RECEIPT_LEVEL = 4;
-
   private static final Payload NO_CONTENT = new Payload(new byte[0]);
   private static final RecordKind<Long> HORIZON =
       RecordKind.of(
           StoredRecord.RESERVED + "horizon",
-          HORIZON_LEVEL,
           RecordFormat.of(
               revision -> new Payload(ByteBuffer.allocate(Long.BYTES).putLong(revision).array()),
               record -> ByteBuffer.wrap(record.value().bytes()).getLong()));
@@ -87,16 +72,6 @@ public final class RequestReceipts {
    */
   public static StoredRecord of(String scope, long request) {
     return ReceiptKinds.WRITES.in(scope).record(Long.toHexString(request), NO_CONTENT);
-  }
-
-  /**
-   * Stores a receipt, which records that a request was applied, unless the swarm's feature level is
-   * too low for receipts. Create the receipt with {@link #of}.
-   */
-  public static void store(Transaction tx, StoredRecord receipt) {
-    if (tx.cluster().featureLevel() >= RECEIPT_LEVEL) {
-      tx.put(receipt);
-    }
   }
 
   public static boolean isReceipt(StoreObject object) {
@@ -132,7 +107,7 @@ public final class RequestReceipts {
    * receipt no longer proves that a request was not applied.
    */
   public static void advanceHorizon(Transaction tx, long revision) {
-    if (HORIZON.isAvailable(tx) && revision > horizon(tx)) {
+    if (revision > horizon(tx)) {
       tx.put(HORIZON.record(HORIZON_KEY, revision));
     }
   }

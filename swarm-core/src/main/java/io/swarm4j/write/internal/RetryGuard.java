@@ -2,9 +2,6 @@ package io.swarm4j.write.internal;
 
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.time.Time;
-import io.swarm4j.time.internal.MonotonicTime;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a request can be retried without the risk of applying it twice. One instance
@@ -13,29 +10,17 @@ import org.jspecify.annotations.Nullable;
  * <p>A request that commits stores a {@linkplain RequestReceipts receipt}, which its retries look
  * for. Old receipts are deleted, so a missing receipt proves that the request has not committed
  * only if no receipts of that age have been deleted.
- *
- * <p>Leaders normally record up to which revision they have deleted receipts, but leaders below
- * feature level 5 do not. In such a swarm, the guard trusts a missing receipt only for as long as
- * those leaders keep receipts.
  */
 public final class RetryGuard {
-  private final Time time;
-  private @Nullable MonotonicTime firstWrite;
   private long base = Long.MAX_VALUE;
-  private boolean horizonIsMaintained = true;
-
-  public RetryGuard(Time time) {
-    this.time = time;
-  }
 
   /**
    * Records that an attempt to run the request has written to {@code tx}. From now on, a retry must
    * assume that the request may already have been committed.
    */
   public synchronized void wrote(Transaction tx) {
-    firstWrite = firstWrite == null ? MonotonicTime.now(time) : firstWrite;
+
     base = Math.min(base, tx.revision() - 1);
-    horizonIsMaintained &= tx.cluster().featureLevel() >= RequestReceipts.HORIZON_LEVEL;
   }
 
   /**
@@ -43,7 +28,7 @@ public final class RetryGuard {
    * have been committed even if no response arrived.
    */
   public synchronized boolean hasWritten() {
-    return firstWrite != null;
+    return base != Long.MAX_VALUE;
   }
 
   /**
@@ -52,12 +37,7 @@ public final class RetryGuard {
    * true if the request's receipt may have been deleted already.
    */
   public synchronized boolean mayHaveLostReceipt(State state) {
-    if (firstWrite == null) {
-      return false;
-    }
-    return horizonIsMaintained
-        ? RequestReceipts.mayBeDeleted(state, base)
-        : MonotonicTime.now(time).isAfter(firstWrite.plus(RequestReceipts.WRITE_RETENTION));
+    return hasWritten() && RequestReceipts.mayBeDeleted(state, base);
   }
 
   /**

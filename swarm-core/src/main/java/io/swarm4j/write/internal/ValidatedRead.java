@@ -1,7 +1,6 @@
 package io.swarm4j.write.internal;
 
 import io.swarm4j.model.Id;
-import io.swarm4j.model.SinceLevel;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.View;
@@ -17,7 +16,6 @@ import java.util.stream.Collectors;
  * the result. The leader repeats the read on its own state. It commits the request's changes only
  * if its result has the same digest.
  */
-@SinceLevel(5)
 public record ValidatedRead(ReadKey key, long digest) {
   /**
    * Selects the reads that the leader must validate before it commits a request that ran on a

@@ -1,7 +1,6 @@
 package io.swarm4j.write.internal;
 
 import io.swarm4j.model.Node;
-import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.internal.StoredKind;
@@ -14,7 +13,6 @@ import java.util.Locale;
  *     can report a check that only a newer leader has
  * @param subject the kind and name of an object that the request wrote or read
  */
-@SinceLevel(6)
 public record WriteRefusal(String check, String subject) {
 
   /** Returns the refusal of a transaction because the data behind {@code premise} has changed. */

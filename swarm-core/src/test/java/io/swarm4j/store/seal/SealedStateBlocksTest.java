@@ -133,30 +133,32 @@ class SealedStateBlocksTest {
     assertThatThrownBy(() -> read(file)).isInstanceOf(NewerDataException.class);
   }
 
-  /** Returns a state whose last item is a record at level 1, and the history at level 2. */
-  private static View stateWithRecord(int level, int recordBytes) {
+  /** Returns a state whose last item is its history, or a record if it has no history. */
+  private static View stateWithRecord(boolean history, int recordBytes) {
     StoreTransaction tx = new StoreTransaction(View.EMPTY, Instant.EPOCH, 100);
-    tx.put(tx.cluster().withFeatureLevel(2));
+    tx.put(tx.cluster());
     List<StoreObject> objects =
         List.of(
-            tx.cluster().withFeatureLevel(level),
+            tx.cluster(),
             Service.create(new ServiceId(1, 2), ServiceSpec.of("web", "nginx")),
             StoredRecord.of("", "note", "n", new Payload(new byte[recordBytes])));
-    return tx.result().after(new LogEntry(1, 2, Instant.EPOCH, objects, List.of()));
+    return history
+        ? tx.result().after(new LogEntry(1, 2, Instant.EPOCH, objects, List.of()))
+        : View.of(2, objects);
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2})
-  void blockEndsAsSoonAsAnObjectOrTheHistoryFillsIt(int level) throws IOException {
+  @ValueSource(booleans = {false, true})
+  void blockEndsAsSoonAsAnObjectOrTheHistoryFillsIt(boolean history) throws IOException {
     int framing = Long.BYTES + Integer.BYTES + Seal.OVERHEAD;
-    int others = write(stateWithRecord(level, 200_000)).length - framing - 200_000;
+    int others = write(stateWithRecord(history, 200_000)).length - framing - 200_000;
     int fills = (256 << 10) - others;
 
-    byte[] file = write(stateWithRecord(level, fills));
+    byte[] file = write(stateWithRecord(history, fills));
 
-    assertThat(blockOffsets(write(stateWithRecord(level, fills - 1)))).hasSize(1);
+    assertThat(blockOffsets(write(stateWithRecord(history, fills - 1)))).hasSize(1);
     assertThat(blockOffsets(file)).hasSize(2);
-    assertThat(new Rewind(read(file)).next() != null).isEqualTo(level == 2);
+    assertThat(new Rewind(read(file)).next() != null).isEqualTo(history);
   }
 
   @Test

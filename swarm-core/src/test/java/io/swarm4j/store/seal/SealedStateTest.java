@@ -87,7 +87,7 @@ class SealedStateTest {
   }
 
   @Test
-  void theHistoryIsPartOfAStateThatAllNodesCanRead() throws IOException {
+  void theHistoryIsPartOfAState() throws IOException {
     StoreTransaction tx = new StoreTransaction(View.EMPTY, Instant.EPOCH, 100);
     tx.put(tx.cluster());
     View start = tx.result();
@@ -96,11 +96,6 @@ class SealedStateTest {
 
     assertThat(StoredHistory.since(copy(state))).isEqualTo(1);
     assertThat(new Rewind(copy(state)).back()).containsExactly(new Change(null, web));
-
-    StoreObject old = start.cluster().withFeatureLevel(1);
-    View mixed = state.after(new LogEntry(1, 3, Instant.EPOCH, List.of(old), List.of()));
-    assertThat(new Rewind(mixed).next()).isNotNull();
-    assertThat(new Rewind(copy(mixed)).next()).isNull();
   }
 
   private View copy(View state) throws IOException {

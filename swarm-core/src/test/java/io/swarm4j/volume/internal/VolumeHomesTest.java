@@ -189,20 +189,6 @@ class VolumeHomesTest {
   }
 
   @Test
-  void withoutStoredVolumesTheHomeIsTheNodeOfTheLatestTaskThatHasRun() {
-    tx.put(tx.cluster().withFeatureLevel(2));
-    Service db = service("", "data");
-    task(db, second, TaskState.FAILED);
-    task(db, first, TaskState.RUNNING);
-    task(db, second, TaskState.STARTING);
-    assertThat(home(db)).isEqualTo(first);
-
-    tx.delete(first);
-
-    assertThat(home(db)).isNull();
-  }
-
-  @Test
   void nodeIsExpectedBackWhileItIsActiveAndRestartsOrHasNotRegistered() {
     Node unknown = node(NodeState.UNKNOWN);
     NodeDescription notice = RestartNotice.add(NodeDescription.UNKNOWN, Duration.ofMinutes(1));

@@ -171,28 +171,16 @@ public enum CronCalendar implements JobCalendar {
   }
 
   /**
-   * Validates the cron expression of a schedule for a swarm with the given feature level. Returns
-   * the faults, or an empty list if the expression is valid.
+   * Validates the cron expression of a schedule. Returns the faults, or an empty list if the
+   * expression is valid.
    */
-  public static List<Fault> faults(JobSchedule schedule, int featureLevel) {
+  public static List<Fault> faults(JobSchedule schedule) {
     if (Interval.parse(schedule.cron()) != null) {
-      return featureLevel >= Interval.LEVEL
-          ? List.of()
-          : fault(
-              Fault.Code.UNSUPPORTED,
-              schedule,
-              "a cron expression, because nodes before 0.7.0 cannot read an interval; finish the"
-                  + " upgrade first");
+      return List.of();
     }
     try {
-      return new CronExpression(schedule.cron()).needsLevel3() && featureLevel < 3
-          ? fault(
-              Fault.Code.UNSUPPORTED,
-              schedule,
-              "five fields with numbers, ascending ranges and steps within the range of each field,"
-                  + " because managers of 0.2.0 cannot read other forms; simplify the schedule, or"
-                  + " finish the upgrade first")
-          : List.of();
+      var _ = new CronExpression(schedule.cron());
+      return List.of();
     } catch (IllegalArgumentException malformed) {
       return fault(
           Fault.Code.INVALID,

@@ -130,7 +130,6 @@ public final class CronExpression {
 
   private final boolean sixFields;
   private final List<Times> alternatives;
-  private boolean needsLevel3;
 
   /**
    * Parses an expression with five or six fields.
@@ -140,7 +139,7 @@ public final class CronExpression {
    */
   CronExpression(String cron) {
     sixFields = cron.trim().split("\\s+").length == Field.values().length;
-    needsLevel3 = sixFields;
+
     String[] texts = ((sixFields ? "" : "0 ") + cron.trim()).split("\\s+");
     int count = Stream.of(texts).mapToInt(text -> text.split("\\|", -1).length).max().orElseThrow();
     List<Values> seconds = alternatives(Field.SECOND, texts[0], count);
@@ -190,14 +189,6 @@ public final class CronExpression {
    */
   boolean hasAllHours() {
     return alternatives.stream().allMatch(times -> Long.bitCount(times.hours) == 24);
-  }
-
-  /**
-   * Returns whether the expression uses syntax that managers of Swarm4J 0.2.0 cannot parse, and so
-   * needs feature level 3.
-   */
-  boolean needsLevel3() {
-    return needsLevel3;
   }
 
   /**
@@ -281,7 +272,7 @@ public final class CronExpression {
     if (step < 1 || step > field.most + 1) {
       throw wrong("a step from 1 to " + (field.most + 1), field, entry);
     }
-    needsLevel3 |= step > field.most;
+
     int dash = range.indexOf('-');
     int from = sixFields && field == Field.WEEKDAY ? 1 : field.least;
     int to = field.most;
@@ -290,11 +281,7 @@ public final class CronExpression {
       to = value(field, range.substring(dash + 1), entry);
       // Sunday can be both the first day (0) and the last day (7) of a range.
       if (field == Field.WEEKDAY) {
-        boolean fromSun = from == 0 && Character.isLetter(range.charAt(0));
-        boolean toSun = to == 0 && Character.isLetter(range.charAt(dash + 1));
-        // Marks the expression as needing feature level 3 if Swarm4J 0.2.0 would reject this range.
-        // That version always parsed "sun" as 7, so a range such as "sun-fri" ran backwards.
-        needsLevel3 |= (fromSun ? SUNDAY : from) > (toSun ? SUNDAY : to);
+
         from = from == SUNDAY && to < SUNDAY ? 0 : from;
         to = to == 0 && from > 0 ? SUNDAY : to;
       }
@@ -336,7 +323,7 @@ public final class CronExpression {
     String upper = text.toUpperCase(Locale.ROOT);
     for (int i = 0; i < names.size(); i++) {
       if (upper.length() >= 3 && names.get(i).name().startsWith(upper)) {
-        needsLevel3 |= upper.length() > 3;
+
         return field == Field.WEEKDAY ? (i + 1) % SUNDAY : i + 1;
       }
     }

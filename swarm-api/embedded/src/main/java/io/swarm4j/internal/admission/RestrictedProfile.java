@@ -56,7 +56,7 @@ public record RestrictedProfile(
       return;
     }
     ServiceSpec before = request.before(ServiceSpec.class).orElse(null);
-    boolean labelsImages = knowsImageLabel(request) && !opensImage();
+    boolean labelsImages = !opensImage();
     if (labelsImages) {
       // A client can neither set nor remove the label, and need not send it back.
       boolean labeled = before != null && ImageLabels.checksRepository(before);
@@ -70,10 +70,6 @@ public record RestrictedProfile(
       }
       request.after(Record.class).ifPresent(spec -> check(request, spec).orThrow());
     }
-  }
-
-  private static boolean knowsImageLabel(Request request) {
-    return request.state().cluster().featureLevel() >= ImageLabels.LEVEL;
   }
 
   private boolean opensImage() {
@@ -143,9 +139,7 @@ public record RestrictedProfile(
 
   private Check check(Request request, Record spec) {
     Record ofClient =
-        spec instanceof ServiceSpec labeled && knowsImageLabel(request)
-            ? ImageLabels.withCheck(labeled, false)
-            : spec;
+        spec instanceof ServiceSpec labeled ? ImageLabels.withCheck(labeled, false) : spec;
     Check check = new RestrictedFields(this, request, ofClient).check();
     if (isolates && spec instanceof ServiceSpec service) {
       check.that(

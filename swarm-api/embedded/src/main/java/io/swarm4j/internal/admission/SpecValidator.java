@@ -190,7 +190,7 @@ public final class SpecValidator {
     check.addAll(templates.faults(spec, before));
     JobSchedule schedule = spec.effectiveJob().schedule();
     if (schedule != null) {
-      check.addAll(CronCalendar.faults(schedule, state.cluster().featureLevel()));
+      check.addAll(CronCalendar.faults(schedule));
     }
     check.addAll(PortConflicts.check(state, spec, self, other -> together.get(key(other.name()))));
     labels(spec, ServiceBalancing::of, check);

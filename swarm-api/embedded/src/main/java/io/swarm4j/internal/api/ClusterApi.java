@@ -6,11 +6,10 @@ import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.store.FeatureGate;
-import io.swarm4j.store.State;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 
 /** Implements changes to the cluster-wide settings. */
 public record ClusterApi(Host host) {
@@ -19,7 +18,7 @@ public record ClusterApi(Host host) {
    * version}.
    */
   public CompletionStage<Cluster> update(long version, ClusterSpec spec) {
-    return update(version, spec, (state, same) -> same);
+    return update(version, spec, same -> same);
   }
 
   /**
@@ -27,7 +26,7 @@ public record ClusterApi(Host host) {
    * The stage fails if the cluster's version is no longer {@code version}.
    */
   public CompletionStage<Cluster> update(
-      long version, ClusterSpec spec, BiFunction<State, Cluster, Cluster> change) {
+      long version, ClusterSpec spec, UnaryOperator<Cluster> change) {
     return host.submit(tx -> {
       Cluster present = tx.cluster();
       if (present.meta().version() != version) {
@@ -44,7 +43,6 @@ public record ClusterApi(Host host) {
           .orThrow();
       Cluster next =
           change.apply(
-              tx,
               spec.equals(present.spec())
                   ? present
                   : syncUnlockKey(present.withSpec(spec), host.nodes().areProcesses()));

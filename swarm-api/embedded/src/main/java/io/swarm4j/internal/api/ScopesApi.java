@@ -13,7 +13,6 @@ import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.internal.ScopePolicies;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -45,7 +44,7 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
   }
 
   private static Scope create(Transaction tx, String name, ScopeQuota quota, ScopeId id) {
-    int level = tx.cluster().featureLevel();
+
     Scope scope =
         new Scope(
             id,
@@ -56,7 +55,7 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
             null,
             List.of(),
             null,
-            level < ScopePolicies.LEVEL ? 0 : level,
+            tx.cluster().featureLevel(),
             false);
     requireFree(tx, name);
     return tx.put(scope);

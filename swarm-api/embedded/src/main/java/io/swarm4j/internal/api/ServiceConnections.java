@@ -70,7 +70,7 @@ final class ServiceConnections {
     Check.of("connection to service " + service.name())
         .that(port >= 1 && port <= HIGHEST_PORT, "port", port, "1 to " + HIGHEST_PORT)
         .orThrow();
-    OldNodes.requireLeaderSupports(view, "connect");
+
     Duration drain = ServiceBalancing.orDefault(service.spec().labels()).drain();
     List<Task> candidates =
         only == null
@@ -80,8 +80,8 @@ final class ServiceConnections {
     for (Task task : candidates) {
       Node node = Confinement.whole(view).node(Objects.requireNonNull(task.nodeId()));
       try {
-        if (node == null || OldNodes.isOld(node)) {
-          throw new ConnectException("its node is gone, or runs a release before 0.3.0");
+        if (node == null) {
+          throw new ConnectException("its node is gone");
         }
         Socket socket =
             TaskSocket.open(

@@ -144,10 +144,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
         Objects.requireNonNullElse(
             present.declaredReplicas(),
             ((ServiceMode.Replicated) present.spec().mode()).replicas());
-    Service scaled = changed(tx, present, wanted);
-    if (tx.cluster().featureLevel() >= 4) {
-      tx.put(scaled.withDeclaredReplicas(declared));
-    }
+    tx.put(changed(tx, present, wanted).withDeclaredReplicas(declared));
   }
 
   private Service created(Transaction tx, ServiceSpec spec, ServiceId id) {

@@ -7,7 +7,6 @@ import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.internal.InterruptibleCommand;
-import io.swarm4j.agent.protocol.ToTask;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.internal.explain.TaskExplainer;
@@ -148,11 +147,8 @@ public record TasksApi(Host host) implements Tasks {
 
   /** Stops a command, and returns why it may still be running. */
   private Optional<String> stop(Interaction run) {
-    if (!(run instanceof InterruptibleCommand command)
-        || host.known().cluster().featureLevel() < ToTask.Interrupt.LEVEL) {
-      return Optional.of(
-          "its node has been asked to stop it, but confirms that only from feature level "
-              + ToTask.Interrupt.LEVEL);
+    if (!(run instanceof InterruptibleCommand command)) {
+      return Optional.of("its node has been asked to stop it, but cannot confirm that");
     }
     command.interrupt();
     try {

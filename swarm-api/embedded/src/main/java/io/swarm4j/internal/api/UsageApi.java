@@ -62,14 +62,7 @@ public record UsageApi(Host host) {
 
   private CompletionStage<UsageReport> ask(Function<View, UsageRequest.Sum> query) {
     return host.forUsers(
-        host.state()
-            .caughtUp()
-            .thenCompose(done -> {
-              View view = host.known();
-              UsageRequest.Sum sum = query.apply(view);
-              OldNodes.requireLeaderSupports(view, "usage");
-              return send(sum);
-            }));
+        host.state().caughtUp().thenCompose(done -> send(query.apply(host.known()))));
   }
 
   private CompletionStage<UsageReport> send(UsageRequest.Sum query) {

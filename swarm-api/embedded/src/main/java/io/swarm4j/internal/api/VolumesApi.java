@@ -13,7 +13,6 @@ import io.swarm4j.store.View;
 import io.swarm4j.volume.internal.PendingDeletions;
 import io.swarm4j.volume.internal.VolumeAcceptance;
 import io.swarm4j.volume.internal.VolumeCatalog;
-import io.swarm4j.volume.internal.VolumeClaims;
 import io.swarm4j.volume.internal.VolumeProbes;
 import io.swarm4j.write.internal.RequestContext;
 import java.time.Duration;
@@ -30,21 +29,20 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
 
   @Override
   public List<Volume> list() {
-    return VolumeClaims.recordedOrInferred(engine.view()).stream()
+    return engine.view().volumes().stream()
         .sorted(Comparator.comparing(Volume::name).thenComparing(Volume::hostname))
         .toList();
   }
 
   @Override
   public Volume get(String volume) {
-    return Lookup.TO_READ.volume(VolumeClaims.recordedOrInferred(engine.view()), volume);
+    return Lookup.TO_READ.volume(engine.view().volumes(), volume);
   }
 
   @Override
   public Account explain(String volume) {
     View view = engine.view();
-    return VolumeExplainer.account(
-        view, Lookup.TO_READ.volume(VolumeClaims.recordedOrInferred(view), volume));
+    return VolumeExplainer.account(view, Lookup.TO_READ.volume(view.volumes(), volume));
   }
 
   @Override
@@ -69,14 +67,7 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
 
   private CompletionStage<@Nullable Void> remove(String volume, boolean withData) {
     return engine.submit(tx -> {
-      // A swarm at a low feature level does not store volume objects. In that case, this
-      // derives the volumes from the existing tasks. The error then explains why the volume
-      // cannot be removed, instead of saying that it does not exist.
-      List<Volume> all =
-          VolumeCatalog.isStored(tx)
-              ? tx.volumes()
-              : VolumeClaims.recordedOrInferred(engine.known());
-      Volume found = Lookup.TO_CHANGE.volume(all, volume);
+      Volume found = Lookup.TO_CHANGE.volume(tx.volumes(), volume);
       VolumeCatalog.release(tx, found);
       if (withData) {
         PendingDeletions.add(Confinement.whole(tx), found.home(), found.scope(), found.name());

@@ -167,7 +167,7 @@ public record WorkersApi(Host host) implements WorkerOperations {
     Map<String, String> parameters = JobVariables.arguments(failed.parameters());
     CallArguments.check(tx, job, parameters);
     if (failed.due() == null) {
-      WorkerPauses.requireLevel(tx, "retrying " + subject);
+
       parameters.put(JobVariables.KEY, keyOf(job, failed));
     }
     return JobsApi.startEvenIfPaused(

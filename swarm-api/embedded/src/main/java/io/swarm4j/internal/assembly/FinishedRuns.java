@@ -10,7 +10,6 @@ import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.store.StoreTransaction;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -85,8 +84,7 @@ final class FinishedRuns implements AgentListener {
     StoreTransaction tx = leader.store().begin();
     Task task = tx.task(id);
     if (task != null && task.iteration() > 0 && !task.state().isTerminal()) {
-      // The status has no marks and no cause, because the swarm's feature level may not allow them.
-      tx.put(task.withStatus(Redactor.cut(status).withMarks(Set.of()).withEndCause(null)));
+      tx.put(task.withStatus(Redactor.cut(status)));
     }
     var _ = leader.store().commit(tx).thenRun(() -> uncommitted.remove(id));
   }

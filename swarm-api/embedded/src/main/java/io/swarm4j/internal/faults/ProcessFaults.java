@@ -89,7 +89,7 @@ final class ProcessFaults {
       Task task = view.task(victim.id());
       if (task != null && ComposeProject.lacksRestartPolicy(view.specOf(task))) {
         outages.markKilled(victim.id(), TaskEnds.KILLED);
-      } else if (view.cluster().featureLevel() >= TaskEnds.KILLED_UNDER_POLICY_LEVEL) {
+      } else {
         outages.markKilled(victim.id(), TaskEnds.KILLED_UNDER_POLICY);
       }
     }

@@ -3,7 +3,6 @@ package io.swarm4j.internal.jobs;
 import io.swarm4j.Workers;
 import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.workers.DeclaredServices;
-import io.swarm4j.internal.workers.WorkerPauses;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Node;
@@ -16,7 +15,6 @@ import io.swarm4j.store.internal.WorkerDeclarations;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -39,18 +37,7 @@ public final class CallArguments {
     if (!WorkerLabels.isWorker(spec)) {
       return faults;
     }
-    if (!isRouted(state)) {
-      return faults.isEmpty()
-              && !declarations(state, spec)
-                  .allMatch(each -> WorkerDeclarations.understands(each, spec, given))
-          ? List.of(
-              new Fault(
-                  Fault.Code.UNSUPPORTED,
-                  "parameters",
-                  new TreeSet<>(given.keySet()).toString(),
-                  "parameters that all members declare, until all of them run Swarm4J 0.8.0 or later"))
-          : faults;
-    }
+
     return faults.isEmpty()
             || declarations(state, spec)
                 .anyMatch(each ->
@@ -58,13 +45,6 @@ public final class CallArguments {
                         && !WorkerDeclarations.isApplied(each, spec))
         ? List.of()
         : faults;
-  }
-
-  /** Checks whether every node that can become the leader routes runs by their arguments. */
-  private static boolean isRouted(State state) {
-    return state.cluster().featureLevel() >= WorkerPauses.LEVEL
-        || managers(state)
-            .allMatch(node -> node.description().featureLevel() >= WorkerPauses.LEVEL);
   }
 
   private static Stream<ServiceSpec> declarations(State state, ServiceSpec worker) {
@@ -75,15 +55,11 @@ public final class CallArguments {
     return state.nodes().stream().filter(node -> node.role() == Node.NodeRole.MANAGER);
   }
 
-  /**
-   * Adds the caller's trace to the arguments, if the job is a worker and all managers accept it.
-   */
+  /** Adds the caller's trace to the arguments, if the job is a worker. */
   public static Map<String, String> traced(
       State state, Service job, Map<String, String> given, String trace) {
     Map<String, String> parameters = new TreeMap<>(given);
-    if (!trace.isEmpty()
-        && WorkerLabels.isWorker(job.spec())
-        && state.cluster().featureLevel() >= WorkerPauses.LEVEL) {
+    if (!trace.isEmpty() && WorkerLabels.isWorker(job.spec())) {
       parameters.put(JobVariables.TRACE, trace);
     }
     return parameters;

@@ -68,7 +68,7 @@ public final class CallQueue implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(CallQueue.class);
   private static final RecordKind<Ticket> TICKETS =
       RecordKind.of(
-          StoredRecord.RESERVED + "call.", 5, RecordFormat.of(Ticket::encode, Ticket::decode));
+          StoredRecord.RESERVED + "call.", RecordFormat.of(Ticket::encode, Ticket::decode));
 
   private final Map<ServiceId, Set<RecordId>> queues = new LinkedHashMap<>();
 
@@ -119,14 +119,6 @@ public final class CallQueue implements Reconciler {
       in.get(bytes);
       return new String(bytes, StandardCharsets.UTF_8);
     }
-  }
-
-  /**
-   * Returns whether requests to run a job may be queued. This requires a swarm feature level that
-   * guarantees support for the queue on every manager that may become the leader.
-   */
-  static boolean isAvailable(State state) {
-    return TICKETS.isAvailable(state);
   }
 
   /** Returns one stored record for each queued request to run the job, in no particular order. */

@@ -98,7 +98,7 @@ final class JobCall {
     private final StoredRecord receipt =
         RequestReceipts.of(host.scope(), host.options().time().newChance().nextLong());
     private final String id = receipt.name();
-    private volatile RetryGuard guard = new RetryGuard(host.options().time());
+    private volatile RetryGuard guard = new RetryGuard();
     private volatile @Nullable ServiceId service;
     private Step step = Step.WAITING;
     private @Nullable RecordId ticket;
@@ -236,7 +236,7 @@ final class JobCall {
     CallArguments.check(tx, present, parameters);
     String hindrance = startOrEnqueue(tx, present, current.id);
     if (hindrance.isEmpty()) {
-      RequestReceipts.store(tx, current.receipt);
+      tx.put(current.receipt);
       current.guard.wrote(tx);
     }
     return hindrance;
@@ -258,12 +258,11 @@ final class JobCall {
   private String startOrEnqueue(Transaction tx, Service present, String id) {
     Map<String, String> marked = CallArguments.traced(tx, present, parameters, trace);
     marked.put(JobVariables.CALL, id);
-    boolean queues = CallQueue.isAvailable(tx);
-    int waiting = queues ? CallQueue.tickets(tx, present).size() : 0;
-    if (JobWrites.mayStart(present) && waiting == 0 && (!queues || startsDirectly(present))) {
+
+    int waiting = CallQueue.tickets(tx, present).size();
+    if (JobWrites.mayStart(present) && waiting == 0 && startsDirectly(present)) {
       JobWrites.start(tx, present, null, marked);
-    } else if (!queues) {
-      return JOB_IS_FULL;
+
     } else if (waiting >= CallQueue.MAX_WAITING) {
       return QUEUE_IS_FULL;
     } else {
@@ -308,7 +307,7 @@ final class JobCall {
       // Resets the guard against running the request twice, because no earlier attempt has
       // committed. The attempt that was just turned away saw an up-to-date state with no record of
       // this request.
-      current.guard = new RetryGuard(host.options().time());
+      current.guard = new RetryGuard();
       current.missedCommits = false;
       if (hindrance.equals(QUEUE_IS_FULL)) {
         loop.schedule(FULL_QUEUE_RETRY, this::request);

@@ -12,10 +12,8 @@ import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.WorkerLabels;
-import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.internal.LevelRaise;
 import io.swarm4j.store.internal.QueuedRequest;
 import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.store.internal.RequestTable;
@@ -137,8 +135,7 @@ public final class NewRequest {
         () -> {
           Service present = acceptingJob(tx);
           if (getsKey && (!hasKey() || getsKey(tx))) {
-            LevelRaise.require(
-                Confinement.whole(tx), QueuedRequest.LEVEL, "enqueuing a run of job " + job);
+
             RecordLimits.requireRoomForRequest(tx, present.scope(), job);
             if (hasKey() && target(present.scope()).find(tx) instanceof StoredRecord blocked) {
               RequestWrites.displace(tx, blocked, id());

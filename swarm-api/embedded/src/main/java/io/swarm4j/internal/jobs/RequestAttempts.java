@@ -165,7 +165,7 @@ final class RequestAttempts {
     if (run.state() != JobRun.State.TIMED_OUT) {
       return run.state() == JobRun.State.FAILED && tasks.stream().anyMatch(TaskEnds::isOwnFailure);
     }
-    // A leader of version 0.10.0 also times out a run whose tasks have not started.
+    // A run that version 0.10.0 has stored may have timed out before any of its tasks started.
     List<Task> started = tasks.stream().filter(task -> task.status().container() != null).toList();
     return !started.isEmpty() && started.stream().noneMatch(task -> hasMoved(state, task, tasks));
   }

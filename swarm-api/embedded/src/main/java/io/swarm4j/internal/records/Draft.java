@@ -197,8 +197,7 @@ final class Draft {
 
   /**
    * Makes the commit depend on the version of an object. If a follower has run the transaction, the
-   * leader commits it only if that version is unchanged. Leaders that run an earlier release of
-   * this library also make this check.
+   * leader commits it only if that version is unchanged.
    */
   void restsOn(Premise.Key object) {
     targets.add(object);

@@ -102,7 +102,7 @@ public final class SharedEnqueues {
       this.caller = caller;
       this.waiters = waiters;
       this.receipt = RequestReceipts.of(host.scope(), host.requestIds().nextRandom());
-      this.guard = new RetryGuard(host.options().time());
+      this.guard = new RetryGuard();
     }
 
     /** Submits an attempt, which is given up as soon as one of its callers stops waiting. */

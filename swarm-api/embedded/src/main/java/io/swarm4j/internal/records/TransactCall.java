@@ -286,7 +286,7 @@ public final class TransactCall {
     private final UpdateCall call;
     private final Draft draft;
     private final Payload fingerprint;
-    private final RetryGuard guard = new RetryGuard(host.options().time());
+    private final RetryGuard guard = new RetryGuard();
 
     Commit(UpdateCall call, Draft draft, Payload fingerprint) {
       this.call = call;

@@ -4,7 +4,6 @@ import io.swarm4j.formation.internal.MemberReplacement;
 import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
-import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
@@ -14,7 +13,6 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
-import io.swarm4j.model.internal.Interval;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.Reconciler;
@@ -22,7 +20,6 @@ import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.internal.LevelRaise;
 import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,9 +50,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class DeclaredServices implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(DeclaredServices.class);
-
-  /** The feature level that queued and concurrent runs need. */
-  private static final int JOB_LEVEL = 3;
 
   private final RenameWarnings renames = new RenameWarnings();
   private Map<Payload, Optional<Declaration>> decoded = Map.of();
@@ -268,7 +262,7 @@ public final class DeclaredServices implements Reconciler {
     if (present != null && spec.equals(present.spec())) {
       return;
     }
-    requireLevel(tx, spec);
+
     new SpecValidator(tx.in(Scope.DEFAULT), container -> List.of(), List.of())
         .declaredService(present, spec);
     if (present != null && !replaces) {
@@ -280,16 +274,6 @@ public final class DeclaredServices implements Reconciler {
       tx.put(present.withRemoved(tx.now()));
     }
     tx.put(Service.create(control.ids().service(), spec));
-  }
-
-  /** Raises the feature level only if the worker cannot run at the current level. */
-  private static void requireLevel(Transaction tx, ServiceSpec spec) {
-    JobSchedule schedule = spec.effectiveJob().schedule();
-    if (schedule != null && Interval.parse(schedule.cron()) != null) {
-      LevelRaise.require(tx, Interval.LEVEL, "the fixed rate or delay of worker " + spec.name());
-    } else if (spec.mode().isJob()) {
-      LevelRaise.require(tx, JOB_LEVEL, "declaring the job or schedule " + spec.name());
-    }
   }
 
   private static String key(Service service) {

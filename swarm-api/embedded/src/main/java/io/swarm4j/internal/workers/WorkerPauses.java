@@ -16,7 +16,6 @@ import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.internal.LevelRaise;
 import io.swarm4j.store.internal.RecordFormat;
 import io.swarm4j.store.internal.RecordKind;
 import java.time.Instant;
@@ -40,22 +39,14 @@ public final class WorkerPauses implements Reconciler {
   private static final String MAKE_UP = "make up";
   private static final int MAX_WAITING = 100;
 
-  /** The feature level from which all managers know pauses, retry keys and routed calls. */
-  public static final int LEVEL = 8;
-
   /** The time at which each worker was paused, or {@link #MAKE_UP}. */
   private static final RecordKind<String> PAUSES =
-      RecordKind.of(StoredRecord.RESERVED + "pause", LEVEL, RecordFormat.TEXT);
-
-  /** Raises the swarm to {@link #LEVEL}, or explains why the operation is not possible yet. */
-  public static void requireLevel(Transaction tx, String operation) {
-    LevelRaise.require(tx, LEVEL, operation, operation + " needs Swarm4J 0.8.0 on all members");
-  }
+      RecordKind.of(StoredRecord.RESERVED + "pause", RecordFormat.TEXT);
 
   /** Pauses a worker, unless it is paused already. */
   public static void pause(Transaction tx, String worker) {
     if (pausedSince(tx, worker) == null) {
-      requireLevel(tx, "pausing worker " + worker);
+
       PAUSES.put(tx, key(worker), tx.now().toString());
     }
   }

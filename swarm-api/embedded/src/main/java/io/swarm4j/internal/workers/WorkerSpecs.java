@@ -4,7 +4,6 @@ import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.internal.admission.WorkerCheck;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.DisconnectPolicy;
-import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobSchedule.Concurrency;
@@ -181,7 +180,7 @@ public final class WorkerSpecs {
   private static ServiceSpec checked(ServiceSpec spec) {
     JobSchedule schedule = spec.effectiveJob().schedule();
     if (schedule != null) {
-      Check.of("ServiceSpec").addAll(CronCalendar.faults(schedule, FeatureLevel.LATEST)).orThrow();
+      Check.of("ServiceSpec").addAll(CronCalendar.faults(schedule)).orThrow();
     }
     return spec;
   }

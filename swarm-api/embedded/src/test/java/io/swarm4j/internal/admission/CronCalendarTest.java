@@ -3,7 +3,6 @@ package io.swarm4j.internal.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.Fault;
-import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobSchedule.Concurrency;
 import io.swarm4j.model.JobSchedule.MissedRuns;
@@ -60,28 +59,27 @@ class CronCalendarTest {
   @CsvSource(
       delimiter = '~',
       value = {
-        "0 8 * * SUN-THU ~ 0 8 * * 0,1,2,3,4 ~ 3",
-        "0 8 * * sun-sat/3,mon ~ 0 8 * * 0,1,3,6 ~ 3",
-        "0 8 * * 7-1 ~ 0 8 * * 0,1 ~ 3",
-        "0 8 * * 6-0 ~ 0 8 * * 0,6 ~ 3",
-        "0 8 * * Sunday ~ 0 8 * * 7 ~ 3",
-        "*/60 8 * * * ~ 0 8 * * * ~ 3",
-        "@weekly ~ 0 0 * * 7 ~ 2",
-        "@Hourly ~ 0 0-23 * * * ~ 2",
-        "0 8 * * fri-sun ~ 0 8 * * 5,6,0 ~ 2",
-        "0 8 * * sun-sun ~ 0 8 * * 0 ~ 2",
-        "0 8 * * 0-7 ~ 0 8 * * * ~ 2",
-        "0 8 * * 7/2 ~ 0 8 * * 0,2,4,6 ~ 2",
-        "0 8 1 mar-sep/3 * ~ 0 8 1 3,6,9 * ~ 2",
-        "5/20 /12 * * * ~ 5,25,45 0,12 * * * ~ 2",
-        "0 8|9 * * * ~ 0 8,9 * * * ~ 2"
+        "0 8 * * SUN-THU ~ 0 8 * * 0,1,2,3,4",
+        "0 8 * * sun-sat/3,mon ~ 0 8 * * 0,1,3,6",
+        "0 8 * * 7-1 ~ 0 8 * * 0,1",
+        "0 8 * * 6-0 ~ 0 8 * * 0,6",
+        "0 8 * * Sunday ~ 0 8 * * 7",
+        "*/60 8 * * * ~ 0 8 * * *",
+        "@weekly ~ 0 0 * * 7",
+        "@Hourly ~ 0 0-23 * * *",
+        "0 8 * * fri-sun ~ 0 8 * * 5,6,0",
+        "0 8 * * sun-sun ~ 0 8 * * 0",
+        "0 8 * * 0-7 ~ 0 8 * * *",
+        "0 8 * * 7/2 ~ 0 8 * * 0,2,4,6",
+        "0 8 1 mar-sep/3 * ~ 0 8 1 3,6,9 *",
+        "5/20 /12 * * * ~ 5,25,45 0,12 * * *",
+        "0 8|9 * * * ~ 0 8,9 * * *"
       })
-  void formsMeanTheSameAndNeedALevelThatCanReadThem(String cron, String plain, int level) {
+  void formsMeanTheSame(String cron, String plain) {
     JobSchedule schedule = JobSchedule.of(cron);
 
     assertThat(dues(schedule, MONDAY, 20)).isEqualTo(dues(JobSchedule.of(plain), MONDAY, 20));
-    assertThat(CronCalendar.faults(schedule, level)).isEmpty();
-    assertThat(CronCalendar.faults(schedule, 2)).hasSize(level - 2);
+    assertThat(CronCalendar.faults(schedule)).isEmpty();
   }
 
   @ParameterizedTest
@@ -99,7 +97,7 @@ class CronCalendarTest {
   void aRefusalNamesFieldAndEntry(String cron, String expected) {
     JobSchedule schedule = JobSchedule.of(cron);
 
-    assertThat(CronCalendar.faults(schedule, FeatureLevel.LATEST))
+    assertThat(CronCalendar.faults(schedule))
         .singleElement()
         .extracting(Fault::accepted)
         .asString()

@@ -72,10 +72,7 @@ final class Incarnations {
     return announced == 0 ? Map.of() : Map.of(LABEL, Long.toString(announced), PROCESS, own);
   }
 
-  /**
-   * Checks whether a process runs on an older copy of a node that is restarting. Versions before
-   * 0.8.0 have no count, and pass.
-   */
+  /** Checks whether a process runs on an older copy of a node that is restarting. */
   static boolean predatesRestart(String incarnation, Node node) {
     Map<String, String> labels = node.description().engineLabels();
     int dot = incarnation.indexOf('.');

@@ -14,10 +14,12 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.node.internal.forwarding.LeaderStreams;
 import io.swarm4j.node.internal.rpc.AuditCalls;
+import io.swarm4j.orchestrator.internal.Migrations;
 import io.swarm4j.store.State;
 import io.swarm4j.store.StoreCounts;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.time.Time;
 import io.swarm4j.write.internal.Forwarder;
 import io.swarm4j.write.internal.RequestContext;
 import java.time.Duration;
@@ -25,6 +27,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -46,6 +49,7 @@ record ManagerBackend(
     AuditCalls audits,
     BooleanSupplier connected,
     PeerCheck peers,
+    Time time,
     Waiting waiting)
     implements StateAccess, NodeAccess {
   @Override
@@ -67,7 +71,14 @@ record ManagerBackend(
   @Override
   public CompletionStage<?> caughtUp() {
     // Waits even on the leader, because a leader may have been replaced without knowing it.
-    return part.caughtUp();
+    return part.caughtUp().thenCompose(done -> migrated());
+  }
+
+  /** Waits until the state has been migrated, by means of a request that writes nothing. */
+  private CompletionStage<Boolean> migrated() {
+    return Migrations.arePending(known())
+        ? forwarder.submit(RequestContext.capture(time), tx -> true)
+        : CompletableFuture.completedFuture(true);
   }
 
   /**

@@ -4,7 +4,6 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.internal.BrokenNotice;
-import io.swarm4j.model.internal.FormerTroubleTexts;
 import io.swarm4j.model.internal.Trouble;
 import io.swarm4j.model.internal.Trouble.Cause;
 import io.swarm4j.node.internal.config.HostPort;
@@ -313,8 +312,7 @@ class ManagerHealth {
           new Trouble(
               Cause.NO_ENTRIES,
               "this manager reaches the leader, but receives no entries from it. Check that the firewall lets the other managers connect to "
-                  + part.group().address()
-                  + ", and that a leader of an earlier version may use TLS 1.3"));
+                  + part.group().address()));
     }
     // A connection is tried only while reads get no answer, so an idle manager opens none.
     boolean unanswered = (readFailed || pendingReads.get() > 0) && !readAnswered;
@@ -328,7 +326,11 @@ class ManagerHealth {
 
   private Trouble cannotConnectTo(String address) {
     unreachableLeader = address;
-    return new Trouble(Cause.LEADER_UNREACHABLE, FormerTroubleTexts.cannotConnectTo(address));
+    return new Trouble(
+        Cause.LEADER_UNREACHABLE,
+        "this manager cannot connect to the leader's Raft port at "
+            + address
+            + ". Check the firewall");
   }
 
   private boolean accepts(String address) {

@@ -511,6 +511,7 @@ public final class ManagerPart implements AutoCloseable {
         new AuditCalls(client, self, () -> audit.part(settings.hostname())),
         connected,
         peers,
+        settings.time(),
         new Waiting(settings.time()));
   }
 
@@ -791,13 +792,13 @@ public final class ManagerPart implements AutoCloseable {
 
     /**
      * Returns the swarm's feature level, which is the version of its stored data and protocol.
-     * Until the state has been loaded, this method returns the lowest level, so that no calling
-     * node is rejected because of its version.
+     * Until the state has been loaded, this method returns the lowest level that this version
+     * supports.
      */
     @Override
     public int featureLevel() {
       View view = view();
-      return view.revision() == 0 ? FeatureLevel.FIRST : view.cluster().featureLevel();
+      return view.revision() == 0 ? FeatureLevel.OLDEST : view.cluster().featureLevel();
     }
 
     @Override

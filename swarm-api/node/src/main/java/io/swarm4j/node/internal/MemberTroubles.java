@@ -7,6 +7,7 @@ import io.swarm4j.model.internal.BrokenNotice;
 import io.swarm4j.model.internal.Trouble;
 import io.swarm4j.model.internal.Trouble.Cause;
 import io.swarm4j.model.internal.Trouble.Effect;
+import io.swarm4j.orchestrator.internal.Migrations;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.LogStoppedException;
@@ -47,7 +48,8 @@ public final class MemberTroubles {
   }
 
   /**
-   * Checks whether the node takes part in its swarm, and its manager has shown that it can call.
+   * Checks whether the node takes part in its swarm, and its manager has a migrated state and has
+   * shown that it can call.
    */
   public boolean allowsReadiness() {
     ManagerPart part = node.manager();
@@ -55,7 +57,7 @@ public final class MemberTroubles {
       part.progress().hurry();
       return false;
     }
-    return takesPart();
+    return takesPart() && (part == null || !Migrations.arePending(part.view()));
   }
 
   /** Checks whether the manager's log has stopped until the next start. */
@@ -157,6 +159,18 @@ public final class MemberTroubles {
       add(found, Cause.NO_LEADER, part.misplacedPeers());
       add(found, Cause.NO_LEADER, part.rivals().conflicts());
       add(found, Cause.NO_LEADER, newAddressAdvice(part).stream().toList());
+    }
+    View view = part.view();
+    if (Migrations.arePending(view)) {
+      int level = view.cluster().featureLevel();
+      found.add(
+          new Trouble(
+              Cause.NOT_MIGRATED,
+              Migrations.areBlocked(view)
+                  ? Migrations.advice(level)
+                  : "no leader has migrated the swarm's state from feature level "
+                      + level
+                      + " yet"));
     }
     if (log.isPresent()) {
       add(found, Cause.DISK_FULL, List.of(node.diskWarning()));

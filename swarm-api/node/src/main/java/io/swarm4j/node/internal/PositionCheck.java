@@ -129,10 +129,8 @@ final class PositionCheck {
             new Notice(
                 Notice.Kind.STATE_NOT_COMPARED,
                 "state of manager " + name,
-                "not compared with manager "
-                    + peer.hostname()
-                    + ", which does not answer or is older than version 0.11.0",
-                "run the doctor again when that manager is reachable and upgraded"));
+                "not compared with manager " + peer.hostname() + ", which does not answer",
+                "run the doctor again when that manager is reachable"));
       } else if (isBehind) {
         found.add(behind(peer.hostname()));
       }

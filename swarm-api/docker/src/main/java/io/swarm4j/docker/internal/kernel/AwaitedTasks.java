@@ -113,11 +113,7 @@ final class AwaitedTasks {
     View view = states.get();
     Set<TaskId> probed = new HashSet<>();
     List<Node> awaited =
-        view.revision() == 0 || view.cluster().featureLevel() < CrashNotice.LEVEL
-            ? List.of()
-            : view.nodes().stream()
-                .filter(node -> isAwaited(node) && !node.id().equals(self))
-                .toList();
+        view.nodes().stream().filter(node -> isAwaited(node) && !node.id().equals(self)).toList();
     awaited.forEach(node -> view.tasksOn(node.id()).forEach(task -> probed.add(task.id())));
     targets.forEach((id, target) -> {
       target.roundsAfterReturn = probed.contains(id) ? 0 : target.roundsAfterReturn + 1;

@@ -13,7 +13,6 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Notice;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
-import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.dataplane.kernel.KernelNode;
@@ -196,7 +195,7 @@ public final class KernelPlaneSession {
   public void handOverNames() {
     Supplier<View> states = views;
     View view = states == null ? View.EMPTY : states.get();
-    if (view.revision() == 0 || view.cluster().featureLevel() < CrashNotice.LEVEL) {
+    if (view.revision() == 0) {
       return;
     }
     try {

@@ -6,7 +6,6 @@ import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterId;
 import io.swarm4j.model.ClusterSpec;
-import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.NetworkId;
@@ -56,7 +55,7 @@ class AwaitedTasksTest {
   private final Set<Ip> dead = new HashSet<>();
   private final List<Ip> sent = new ArrayList<>();
   private Set<TaskId> silent = Set.of();
-  private int level = FeatureLevel.LATEST;
+
   private View view = View.EMPTY;
   private final AwaitedTasks probes =
       new AwaitedTasks(
@@ -105,8 +104,7 @@ class AwaitedTasksTest {
         View.of(
             view.revision() + 1,
             List.of(
-                new Cluster(new ClusterId(5, 1), Meta.NEW, ClusterSpec.DEFAULT)
-                    .withFeatureLevel(level),
+                new Cluster(new ClusterId(5, 1), Meta.NEW, ClusterSpec.DEFAULT),
                 node(SELF, NodeDescription.UNKNOWN, NodeState.READY),
                 node(OTHER, description, state),
                 WEB,
@@ -173,13 +171,10 @@ class AwaitedTasksTest {
   }
 
   @Test
-  void nothingIsSentWithoutAnAwaitedNodeOrBelowTheFeatureLevel() {
+  void nothingIsSentWithoutAnAwaitedNode() {
     otherIs(PRESENT, NodeState.READY);
     pass(10);
     otherIs(AWAY, NodeState.DOWN);
-    pass(10);
-    level = CrashNotice.LEVEL - 1;
-    otherIs(AWAY, NodeState.DISCONNECTED);
     pass(10);
 
     assertThat(sent).isEmpty();

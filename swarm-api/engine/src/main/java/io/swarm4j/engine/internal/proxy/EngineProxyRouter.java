@@ -18,7 +18,6 @@ import io.swarm4j.model.BuiltInNetworks;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.volume.internal.VolumeCatalog;
-import io.swarm4j.volume.internal.VolumeClaims;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -153,7 +152,7 @@ public final class EngineProxyRouter implements Outlet {
     }
     return path.size() == 2
         && Set.of("GET", "DELETE").contains(method)
-        && VolumeClaims.recordedOrInferred(swarm.knownView()).stream()
+        && swarm.knownView().volumes().stream()
             .anyMatch(each -> VolumeCatalog.hasName(each, path.get(1)));
   }
 

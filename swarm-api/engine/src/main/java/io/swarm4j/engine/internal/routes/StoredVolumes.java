@@ -15,7 +15,6 @@ import io.swarm4j.store.View;
 import io.swarm4j.store.internal.ScopePolicies;
 import io.swarm4j.volume.internal.ClaimedVolumes;
 import io.swarm4j.volume.internal.VolumeCatalog;
-import io.swarm4j.volume.internal.VolumeClaims;
 import io.swarm4j.volume.internal.VolumeCopies;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,7 +50,7 @@ final class StoredVolumes {
     swarm = access.isManager() && !access.seat().isLeaderless() ? access.joined() : null;
     view = swarm == null ? View.EMPTY : swarm.view();
     self = access.seat().nodeId();
-    all = swarm == null ? List.of() : VolumeClaims.recordedOrInferred(view);
+    all = view.volumes();
     claimed = new ClaimedVolumes(view);
   }
 
@@ -86,8 +85,7 @@ final class StoredVolumes {
    * Removes a volume from the swarm's state.
    *
    * <p>Does nothing if the volume is on this node and the state has no entry for it. Deleting the
-   * volume's data may already have removed the entry. A swarm at an older feature level does not
-   * store volumes at all.
+   * volume's data may already have removed the entry.
    */
   CompletionStage<?> release(@Nullable Volume volume) {
     return swarm == null

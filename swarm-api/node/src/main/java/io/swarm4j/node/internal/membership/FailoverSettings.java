@@ -2,7 +2,6 @@ package io.swarm4j.node.internal.membership;
 
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
-import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
@@ -12,7 +11,6 @@ import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.internal.LevelRaise;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class FailoverSettings implements Reconciler {
   /** The engine label in which a node reports its failover setting. */
   private static final String LABEL = "swarm4j.failover";
-
-  private static final int LEVEL = 3;
 
   /**
    * Returns the given engine labels, plus the label that reports the failover setting if {@code
@@ -136,15 +132,9 @@ public final class FailoverSettings implements Reconciler {
     }
     Cluster cluster = tx.cluster();
     Duration longest = settings.stream().max(Comparator.naturalOrder()).orElseThrow();
-    boolean possible =
-        cluster.spec().failover() != null
-            || (settings.size() == managers.size()
-                && (cluster.featureLevel() >= LEVEL
-                    || FeatureLevel.lagging(tx.nodes(), LEVEL).isEmpty()));
+    boolean possible = cluster.spec().failover() != null || settings.size() == managers.size();
     if (possible && !longest.equals(cluster.spec().failover())) {
-      tx.put(
-          LevelRaise.raised(cluster, LEVEL, "the failover time")
-              .withSpec(apply(cluster.spec(), longest)));
+      tx.put(cluster.withSpec(apply(cluster.spec(), longest)));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal.membership;
 
-import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Payload;
@@ -29,7 +28,6 @@ import io.swarm4j.time.internal.Failures;
 import java.security.KeyPair;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -111,16 +109,7 @@ public final class Joining {
             known(managers),
             underWay,
             calls -> calls.call(NodeProtocol.JOIN, request, LIMIT));
-    Result joined = Result.of(pair, admission);
-    if (admission.availability() != availability) {
-      withdraw(settings, joined);
-      throw new ConflictException(
-          "this node cannot join with the availability "
-              + availability.name().toLowerCase(Locale.ROOT)
-              + ": the leader has an earlier version, which admits every node as active. Upgrade"
-              + " the managers, or change the availability after the node has joined");
-    }
-    return joined;
+    return Result.of(pair, admission);
   }
 
   /**

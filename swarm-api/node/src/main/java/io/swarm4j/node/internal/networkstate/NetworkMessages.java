@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param interest the part of the network state that the worker should have
  * @param resumable whether the worker understands the current format of {@link NetworkDelta}. A
- *     worker of an older version does not. It receives its whole part of the network state again
- *     whenever its network configuration must be rebuilt
+ *     worker of the previous release does not. It receives its whole part of the network state
+ *     again whenever its network configuration must be rebuilt
  */
 record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolean resumable) {
   /**

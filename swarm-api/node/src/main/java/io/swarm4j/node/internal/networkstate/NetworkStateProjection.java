@@ -120,9 +120,7 @@ final class NetworkStateProjection {
     if (CrashNotice.isAwaited(node)) {
       return CrashNotice.add(shown);
     }
-    return RestartNotice.isAway(node)
-            && !shown.dataPathAddress().isEmpty()
-            && state.cluster().featureLevel() >= CrashNotice.LEVEL
+    return RestartNotice.isAway(node) && !shown.dataPathAddress().isEmpty()
         ? RestartNotice.add(shown, RestartNotice.MAX_WAIT)
         : shown;
   }

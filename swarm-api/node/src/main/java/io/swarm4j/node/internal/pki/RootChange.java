@@ -4,7 +4,6 @@ import io.swarm4j.model.Authority;
 import io.swarm4j.model.Authority.JoinSecret;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
-import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
@@ -17,13 +16,10 @@ import io.swarm4j.security.Certificates;
 import io.swarm4j.security.JoinToken;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.internal.LevelRaise;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.Timer;
-import java.security.interfaces.ECKey;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,9 +39,6 @@ public final class RootChange implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(RootChange.class);
   private static final int BATCH = 30;
   private static final Duration PAUSE = Duration.ofSeconds(3);
-
-  /** The lowest feature level at which managers can sign with an RSA root key. */
-  private static final int RSA_ROOTS = 3;
 
   private final Consumer<NodeId> renew;
   private @Nullable Control control;
@@ -81,29 +74,6 @@ public final class RootChange implements Reconciler {
             new Payload(to.key().getEncoded()),
             Certificates.pem(List.of(present.crossSign(to.root()))),
             time.now()));
-  }
-
-  /**
-   * Returns the cluster with a feature level that supports the new root certificate authority. A
-   * root with an RSA key needs a higher level than a root with an EC key, because all managers must
-   * be able to sign with the key.
-   *
-   * @throws ConflictException if some nodes do not support the required feature level
-   */
-  public static Cluster fitFor(CertificateAuthority next, Cluster cluster, Collection<Node> nodes) {
-    if (next.key() instanceof ECKey || cluster.featureLevel() >= RSA_ROOTS) {
-      return cluster;
-    }
-    List<String> lagging = FeatureLevel.lagging(nodes, RSA_ROOTS);
-    if (!lagging.isEmpty()) {
-      throw new ConflictException(
-          "a root with an RSA key needs feature level "
-              + RSA_ROOTS
-              + ", but these nodes do not support that level or are unreachable: "
-              + String.join(", ", lagging)
-              + "; upgrade them, or use an EC key");
-    }
-    return LevelRaise.raised(cluster, RSA_ROOTS, "a root with an RSA key");
   }
 
   @Override

@@ -118,7 +118,7 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
   private final class Members implements AuthInterceptor.Membership {
     @Override
     public int featureLevel() {
-      return FeatureLevel.FIRST;
+      return FeatureLevel.OLDEST;
     }
 
     @Override

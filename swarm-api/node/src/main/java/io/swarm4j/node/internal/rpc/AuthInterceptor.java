@@ -285,7 +285,8 @@ public final class AuthInterceptor implements ServerInterceptor {
     Versions spoken =
         WITHOUT_OBJECTS.contains(method)
             ? Versions.OWN
-            : new Versions(membership.featureLevel(), Versions.OWN.newest());
+            : new Versions(
+                Math.max(membership.featureLevel(), Versions.OWN.oldest()), Versions.OWN.newest());
     if (caller != null && caller.overlap(spoken)) {
       return null;
     }
@@ -294,7 +295,9 @@ public final class AuthInterceptor implements ServerInterceptor {
             + spoken
             + ", the caller "
             + (caller == null ? "did not state its versions" : caller)
-            + "; upgrade the older of the two");
+            + (caller != null && caller.oldest() > spoken.newest()
+                ? "; upgrade this swarm first, one release at a time"
+                : "; stop the calling node, and start it with the swarm's version of Swarm4J and the same data directory"));
   }
 
   private NodeIdentity identify(ServerCall<?, ?> call) {

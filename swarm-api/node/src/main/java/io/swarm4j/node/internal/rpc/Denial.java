@@ -5,10 +5,7 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A reason for refusing a call on which the caller acts. The reason travels as a trailer. Nodes
- * before version 0.10.0 send and read only the end of the description, so never reword that text.
- */
+/** A reason for refusing a call on which the caller acts. The reason travels as a trailer. */
 public enum Denial {
   /** The leader does not know the calling node. */
   REMOVED("removed", Status.PERMISSION_DENIED, " was removed from swarm"),
@@ -23,12 +20,12 @@ public enum Denial {
 
   private final String value;
   private final Status.Code code;
-  private final String formerText;
+  private final String text;
 
-  Denial(String value, Status status, String formerText) {
+  Denial(String value, Status status, String text) {
     this.value = value;
     this.code = status.getCode();
-    this.formerText = formerText;
+    this.text = text;
   }
 
   /**
@@ -37,7 +34,7 @@ public enum Denial {
   public Status status(String subject) {
     Metadata trailers = new Metadata();
     trailers.put(TRAILER, value);
-    Status status = code.toStatus().withDescription(subject + formerText);
+    Status status = code.toStatus().withDescription(subject + text);
     return status.withCause(status.asException(trailers));
   }
 
@@ -52,10 +49,7 @@ public enum Denial {
   static @Nullable Denial of(Status status, @Nullable Metadata trailers) {
     String named = trailers == null ? null : trailers.get(TRAILER);
     for (Denial each : values()) {
-      if (each.code == status.getCode()
-          && (named != null
-              ? named.equals(each.value)
-              : String.valueOf(status.getDescription()).endsWith(each.formerText))) {
+      if (each.code == status.getCode() && each.value.equals(named)) {
         return each;
       }
     }

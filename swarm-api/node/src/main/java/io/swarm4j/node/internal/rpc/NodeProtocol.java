@@ -18,7 +18,6 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.ServiceId;
-import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.raft.internal.ratis.TransportInitializer;
@@ -81,15 +80,12 @@ public final class NodeProtocol {
   public static final String COPY = "copy";
 
   /**
-   * The Raft group of a calling manager. A manager before feature level 7 neither sends nor checks
-   * it. Since version 0.11.0, a manager also sends it when it accepts a session, or refuses a
-   * worker of another group.
+   * The Raft group of a calling manager. A manager also sends it when it accepts a session, or
+   * refuses a worker of another group.
    */
   public static final Metadata.Key<String> GROUP = text("swarm4j-group");
 
-  /**
-   * The Raft group of a calling worker. A node before version 0.11.0 neither sends nor checks it.
-   */
+  /** The Raft group of a calling worker. */
   static final Metadata.Key<String> WORKER_GROUP = text("swarm4j-worker-group");
 
   /**
@@ -122,7 +118,7 @@ public final class NodeProtocol {
 
   /**
    * Carries the requests and responses of {@link #WRITE} in batches. Only managers may call this
-   * method. A manager before version 0.9.0 refuses it, so it needs no feature level.
+   * method.
    */
   static final MethodDescriptor<WriteBatch, WriteReplies> WRITES =
       method("Writes", MethodType.BIDI_STREAMING, WriteBatch.class, WriteReplies.class);
@@ -153,23 +149,21 @@ public final class NodeProtocol {
       method("Audit", MethodType.UNARY, AuditRequest.class, AuditReport.Part.class);
 
   /**
-   * Returns the digest of the called manager's newest state. Only managers may call this method. A
-   * manager before version 0.10.0 refuses it, so it needs no feature level.
+   * Returns the digest of the called manager's newest state. Only managers may call this method.
    */
   public static final MethodDescriptor<DigestRequest, StateDigest> DIGEST =
       method("Digest", MethodType.UNARY, DigestRequest.class, StateDigest.class);
 
   /**
    * Exchanges the log positions of the calling and the called manager. Only managers may call this
-   * method. A manager before version 0.11.0 refuses it, so it needs no feature level.
+   * method.
    */
   public static final MethodDescriptor<LogPosition, LogPosition> POSITION =
       method("Position", MethodType.UNARY, LogPosition.class, LogPosition.class);
 
   /**
    * Returns the Raft group of the called manager, and its leader. A manager also answers a worker
-   * of another group. A manager before version 0.11.0 refuses the call, so it needs no feature
-   * level.
+   * of another group.
    */
   public static final MethodDescriptor<LeadershipRequest, Leadership> LEADERSHIP =
       method("Leadership", MethodType.UNARY, LeadershipRequest.class, Leadership.class);
@@ -260,10 +254,8 @@ public final class NodeProtocol {
    * @param address the address that the swarm assigned for the node's tasks and published ports, or
    *     an empty string if the node uses its own address
    * @param managers the addresses of the managers
-   * @param availability the availability with which the node was admitted; older managers omit it
-   *     and admit every node as active
-   * @param ipVersions the IP versions that the node's kernel data plane may use between the nodes;
-   *     older managers omit the list and use only version 4
+   * @param availability the availability with which the node was admitted
+   * @param ipVersions the IP versions that the node's kernel data plane may use between the nodes
    */
   public record Admission(
       Certified certified,
@@ -310,10 +302,9 @@ public final class NodeProtocol {
    *
    * @param address the address at which nodes reach the called manager
    * @param raft the address at which other managers reach the called manager's Raft log
-   * @param others further addresses at which the called manager expects managers. An earlier
-   *     version sends none, and ignores them
+   * @param others further addresses at which the called manager expects managers
    */
-  public record Located(String address, String raft, @SinceLevel(6) List<String> others) {
+  public record Located(String address, String raft, List<String> others) {
     public Located {
       others = Objects.requireNonNullElse(others, List.of());
     }
@@ -335,8 +326,9 @@ public final class NodeProtocol {
     record Trusts(String roots, boolean renew) implements FromManager {}
 
     /**
-     * Sends a worker node the part of the swarm's state that its data plane needs. This is the
-     * older message format, for worker nodes that do not support {@link NetworkDelta}.
+     * Sends a worker node the part of the swarm's state that its data plane needs. A worker of the
+     * previous release gets this message instead of a {@link NetworkDelta}, whose compressed
+     * objects cannot be converted to its level.
      *
      * @param revision the revision of the manager's state
      * @param whole whether this message is part of a full state that replaces all earlier objects
@@ -345,7 +337,6 @@ public final class NodeProtocol {
      * @param puts the new and changed objects, reduced to the fields that the data plane needs
      * @param deletes the ids of the deleted objects
      */
-    @SinceLevel(2)
     record Reachable(
         long revision, boolean whole, boolean more, List<StoreObject> puts, List<Id> deletes)
         implements FromManager {}
@@ -368,7 +359,6 @@ public final class NodeProtocol {
      * @param bases the ids of objects that the worker already has. Their concatenated encodings are
      *     the zlib preset dictionary for {@code puts}
      */
-    @SinceLevel(3)
     record NetworkDelta(
         long revision,
         boolean restart,
@@ -377,7 +367,7 @@ public final class NodeProtocol {
         List<Payload> puts,
         List<Id> deletes,
         List<Long> hashes,
-        @SinceLevel(4) List<Id> bases)
+        List<Id> bases)
         implements FromManager {
 
       public NetworkDelta {
@@ -398,24 +388,19 @@ public final class NodeProtocol {
    * @param number the unique id of this request; it stays the same when the request is resent
    * @param premises the versions of everything that an application's transaction has read, or null
    *     if the request is not such a transaction
-   * @param reads the queries that the client's request made, each with a digest of its result. A
-   *     follower with an earlier Swarm4J version sends none, and a leader with an earlier version
-   *     ignores them
-   * @param overwrites the records that the request sets without having read them. A leader with an
-   *     earlier version ignores them, and refuses the write if such a record has changed
-   * @param busyJobs the written jobs whose concurrent runs are no conflict. A leader with an
-   *     earlier version ignores them, and refuses the write if such a job has started or ended a
-   *     run
+   * @param reads the queries that the client's request made, each with a digest of its result
+   * @param overwrites the records that the request sets without having read them
+   * @param busyJobs the written jobs whose concurrent runs are no conflict
    */
   public record WriteRequest(
       long base,
       LogEntry changes,
       List<Long> expected,
       long number,
-      @SinceLevel(3) @Nullable List<Premise> premises,
-      @SinceLevel(5) @Nullable List<ValidatedRead> reads,
-      @SinceLevel(10) @Nullable List<RecordId> overwrites,
-      @SinceLevel(11) @Nullable List<BusyJob> busyJobs) {}
+      @Nullable List<Premise> premises,
+      @Nullable List<ValidatedRead> reads,
+      @Nullable List<RecordId> overwrites,
+      @Nullable List<BusyJob> busyJobs) {}
 
   /**
    * The leader's response to a {@link WriteRequest}, with which a follower has forwarded the
@@ -424,11 +409,10 @@ public final class NodeProtocol {
    * @param committed the revision in which the changes were committed, or null if they were
    *     rejected because the follower had computed them from outdated state
    * @param newest the revision that the follower must reach before it runs the API request again
-   * @param refusal why the changes were rejected. An earlier version sends no reason, and ignores
-   *     it
+   * @param refusal why the changes were rejected, or null if they were committed
    */
   public record WriteOutcome(
-      @Nullable Long committed, long newest, @SinceLevel(6) @Nullable WriteRefusal refusal) {}
+      @Nullable Long committed, long newest, @Nullable WriteRefusal refusal) {}
 
   /** Independent writes that a follower sends in one message. */
   public record WriteBatch(List<BatchedWrite> writes) {}

@@ -146,7 +146,7 @@ public final class RemoteManagers implements Managers {
     private final AtomicBoolean ended = new AtomicBoolean();
     private final ArrayDeque<ToManager> waiting = new ArrayDeque<>();
     private final LeaderSearch search = new LeaderSearch(client, this::leaderFound);
-    private volatile Versions versions = Versions.FIRST;
+    private volatile Versions versions = Versions.OLDEST;
     private volatile boolean unanswered;
     private boolean sentAnyMessage;
 
@@ -219,7 +219,7 @@ public final class RemoteManagers implements Managers {
     public void onHeaders(Metadata headers) {
       versions =
           Objects.requireNonNullElse(
-              Versions.parse(headers.get(NodeProtocol.VERSIONS)), Versions.FIRST);
+              Versions.parse(headers.get(NodeProtocol.VERSIONS)), Versions.OLDEST);
       WorkerGroup guard = group;
       if (guard != null && !ended.get()) {
         guard.acceptedBy(address, headers.get(NodeProtocol.GROUP));

@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
  */
 public record Versions(int oldest, int newest) {
   /** The versions that this build supports. */
-  public static final Versions OWN = new Versions(FeatureLevel.FIRST, FeatureLevel.LATEST);
+  public static final Versions OWN = new Versions(FeatureLevel.OLDEST, FeatureLevel.LATEST);
 
-  /** The versions that are assumed for a peer that has not stated its own. */
-  static final Versions FIRST = new Versions(FeatureLevel.FIRST, FeatureLevel.FIRST);
+  /** The versions that are assumed for a peer that has not stated its own yet. */
+  static final Versions OLDEST = new Versions(FeatureLevel.OLDEST, FeatureLevel.OLDEST);
 
   private static final Pattern RANGE = Pattern.compile("(\\d{1,6})-(\\d{1,6})");
   private static final RecordCodec CODEC = RecordCodec.create();
 
-  /** Parses a range such as {@code 1-4}, or returns null if the text is null or malformed. */
+  /** Parses a range such as {@code 12-13}, or returns null if the text is null or malformed. */
   static @Nullable Versions parse(@Nullable String text) {
     Matcher range = RANGE.matcher(text == null ? "" : text);
     return range.matches()

@@ -26,8 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The worker names its group in each call, and a manager of another group refuses the call.
  * After such a refusal, the worker repeatedly asks all managers that it knows who leads their
- * group. It accepts the other group's leader once its own group has shown no leader for 30 s. A
- * leader of version 0.10.0 names no group, so the worker then forgets its group.
+ * group. It accepts the other group's leader once its own group has shown no leader for 30 s.
  *
  * <p>This class is thread-safe.
  */

@@ -347,7 +347,7 @@ class NetworkSubscriptionTest extends PublishedStore {
   }
 
   @Test
-  void workersLearnWhichNodesAreAwaitedFromTheNewFeatureLevelOn() {
+  void workersLearnWhichNodesAreAwaited() {
     List<Node> nodes = nodes(3);
     Worker worker = connect(nodes).get(0);
     NodeDescription kernel = nodes.get(1).description().withDataPathAddress("10.0.0.2");
@@ -355,11 +355,8 @@ class NetworkSubscriptionTest extends PublishedStore {
     NodeId restarting = nodes.get(1).id();
     NodeId crashed = nodes.get(2).id();
 
-    write(tx -> tx.put(tx.cluster().withFeatureLevel(CrashNotice.LEVEL - 1)));
     write(tx -> tx.put(tx.node(restarting).withDescription(away)));
-    assertThat(RestartNotice.isAway(worker.state.view().node(restarting))).isFalse();
 
-    write(tx -> tx.put(tx.cluster().withFeatureLevel(CrashNotice.LEVEL)));
     mark(nodes.get(1), NodeState.DISCONNECTED);
     write(tx -> tx.put(tx.node(crashed).withDescription(CrashNotice.add(kernel))));
     mark(nodes.get(2), NodeState.UNKNOWN);

@@ -2,7 +2,6 @@ package io.swarm4j.node.internal.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -16,11 +15,5 @@ class DenialTest {
 
     assertThat(Denial.of(reworded, Denial.trailersOf(sent))).isEqualTo(denial);
     assertThat(Denial.of(reworded, Denial.trailersOf(reworded))).isNull();
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void theDescriptionOfAnOlderManagerIsUnderstood(Denial denial) {
-    assertThat(Denial.of(denial.status("node x"), new Metadata())).isEqualTo(denial);
   }
 }

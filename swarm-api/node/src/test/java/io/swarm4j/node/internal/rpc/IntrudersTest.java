@@ -463,8 +463,13 @@ class IntrudersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"98,99", "1,1", "1,2"})
-  void versionsWithoutOverlapAreNamed(int oldest, int newest) {
+  @CsvSource({
+    "98,99,upgrade this swarm first",
+    "1,1,stop the calling node",
+    "1,11,stop the calling node",
+    "1,12,stop the calling node"
+  })
+  void versionsWithoutOverlapAreNamedWithTheRemedy(int oldest, int newest, String remedy) {
     Versions spoken = new Versions(oldest, newest);
     SwarmNode worker = nodes.worker(manager, "w1");
     NodeCredentials own =
@@ -484,7 +489,9 @@ class IntrudersTest {
               "this swarm speaks "
                   + new Versions(FeatureLevel.LATEST, FeatureLevel.LATEST)
                   + ", the caller "
-                  + spoken);
+                  + spoken
+                  + "; "
+                  + remedy);
     }
   }
 
@@ -496,7 +503,7 @@ class IntrudersTest {
         credentials(SwarmAuthority.signer(authority(), time), identity, Duration.ofDays(1));
     try (GrpcEventLoops loops = new GrpcEventLoops("test-net", time);
         ManagerClient client =
-            new ManagerClient(NodeTls.client(() -> own, time), loops, "x", Versions.FIRST)) {
+            new ManagerClient(NodeTls.client(() -> own, time), loops, "x", Versions.OLDEST)) {
       NodeProtocol.Done left =
           client
               .call(

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.agent.protocol.ToManager;
-import io.swarm4j.agent.protocol.ToManager.TaskReport;
 import io.swarm4j.event.Relocation;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Meta;
@@ -29,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * Checks that task errors from version 0.2.0 are redacted. Nodes of that version reported a
  * runtime's messages unchanged, and its managers stored them.
  */
-class ErrorsOfOlderNodesTest {
+class StoredErrorsTest {
   private static final byte[] CONTENT = "swordfish".getBytes(UTF_16LE);
   private static final String ERROR =
       "Invalid environment variable value: \"" + new String(CONTENT, UTF_8) + "\"";
@@ -63,22 +61,6 @@ class ErrorsOfOlderNodesTest {
     Task task = swarm.newTask(swarm.newNode(), TaskState.FAILED).withStatus(status);
     swarm.write(tx -> tx.put(task));
     return swarm.store.view().task(task.id());
-  }
-
-  @Test
-  void aReportIsRedactedBeforeItIsStored() {
-    FakeNode node = swarm.join();
-    Task task = swarm.assign(node.id);
-    TaskStatus status = failed(ERROR, new Reason.StartFailed(ERROR));
-
-    node.say(
-        new ToManager.Report(
-            node.session(), 1, List.of(new TaskReport(task.id(), status)), null, List.of()));
-    swarm.time.settle();
-
-    assertThat(swarm.store.view().task(task.id()).status())
-        .extracting(TaskStatus::err, TaskStatus::reason)
-        .containsExactly(REDACTED, new Reason.StartFailed(REDACTED));
   }
 
   @Test
