@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -84,7 +85,7 @@ public final class NodeProgram {
       builder.runtime((options, time, loop) ->
           ProcessRuntime.builder(time, directory.resolve("runtime")).images(images).build());
     }
-    try (SwarmNode node = builder.start();
+    try (SwarmNode node = start(builder, directory);
         BufferedReader in =
             new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
       NodeProgram program = new NodeProgram(node);
@@ -94,6 +95,17 @@ public final class NodeProgram {
       }
     }
     System.exit(0);
+  }
+
+  /**
+   * Starts the node. If the files {@code NAME.backup} and {@code NAME.key} lie beside a data
+   * directory that does not exist yet, the node restores that backup.
+   */
+  private static SwarmNode start(SwarmNodeBuilder builder, Path directory) throws IOException {
+    Path backup = Path.of(directory + ".backup");
+    return Files.exists(backup) && !Files.exists(directory)
+        ? builder.restore(backup, Files.readString(Path.of(directory + ".key")))
+        : builder.start();
   }
 
   /**
@@ -176,6 +188,23 @@ public final class NodeProgram {
                 ServiceSpec.of(words.get(1), "sleeper")
                     .withReplicas(Integer.parseInt(words.get(2))));
         yield "";
+      }
+      case "run-on" -> {
+        ServiceSpec pinned =
+            ServiceSpec.of("on-" + words.get(1), "sleeper")
+                .withConstraint("node.hostname==" + words.get(1));
+        node.swarm().services().create(pinned);
+        yield obey(List.of("await", pinned.name()));
+      }
+      case "clear" -> {
+        node.swarm().nodes().remove(words.get(1), true);
+        node.swarm().services().list().forEach(each -> node.swarm().services().remove(each.name()));
+        yield "";
+      }
+      case "level" -> {
+        int level = Integer.parseInt(words.get(1));
+        yield String.valueOf(
+            node.swarm().await(view -> view.cluster().featureLevel() == level, LIMIT));
       }
       case "serve" -> {
         node.swarm().networks().create(NetworkSpecBuilder.builder().name("back").build());

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @Tag("slow")
 class RollingUpgradeTest {
-  private static final String RELEASE = "/io/swarm4j/compatibility/released/0.12.0/program.jar";
+  private static final String RELEASES = "/io/swarm4j/compatibility/released/";
+
   private static final int REPLICAS = 4;
   private static final int WRITES_BEFORE_KILL = 12;
 
@@ -81,11 +83,36 @@ class RollingUpgradeTest {
       start(name);
     }
     all().forEach(NodeProcess::awaitReady);
+    managers.getFirst().ask("init");
+    joinAndDeploy();
+  }
+
+  /**
+   * Lets the previous release run a swarm at level 11, which it restores from a backup of 0.11.0.
+   */
+  private void assembleUnfinished() throws IOException {
+    Properties properties = new Properties();
+    try (InputStream backup = open("0.11.0/backup");
+        InputStream keys = open("0.11.0/release.properties")) {
+      Files.copy(backup, root.resolve("m1.backup"));
+      properties.load(keys);
+    }
+    Files.writeString(root.resolve("m1.key"), properties.getProperty("backupKey"));
+    for (String name : List.of("m1", "m2", "m3", "w2")) {
+      start(name);
+    }
+    all().forEach(NodeProcess::awaitReady);
+    assertThat(managers.getFirst().ask("level 11")).isEqualTo("true");
+    // The backup's worker never returns, and these nodes lack the image of the backup's services.
+    managers.getFirst().ask("clear w1");
+    joinAndDeploy();
+  }
+
+  private void joinAndDeploy() {
     NodeProcess first = managers.getFirst();
-    first.ask("init");
     all().stream().skip(1).forEach(this::join);
-    first.ask("create web " + REPLICAS);
-    assertThat(first.ask("settled web " + REPLICAS)).isEqualTo("true");
+    first.ask("create sleepers " + REPLICAS);
+    assertThat(first.ask("settled sleepers " + REPLICAS)).isEqualTo("true");
   }
 
   private void join(NodeProcess node) {
@@ -99,8 +126,7 @@ class RollingUpgradeTest {
    */
   private String released() throws Exception {
     Path jar = root.resolve("program.jar");
-    try (InputStream in = RollingUpgradeTest.class.getResourceAsStream(RELEASE)) {
-      assertThat(in).as(RELEASE).isNotNull();
+    try (InputStream in = open("0.12.0/program.jar")) {
       Files.copy(in, jar);
     }
     String tests =
@@ -114,6 +140,12 @@ class RollingUpgradeTest {
             .filter(each -> each.endsWith(".jar"))
             .filter(each -> !Path.of(each).getFileName().toString().startsWith("swarm-"))
             .collect(Collectors.joining(File.pathSeparator));
+  }
+
+  private static InputStream open(String name) {
+    InputStream in = RollingUpgradeTest.class.getResourceAsStream(RELEASES + name);
+    assertThat(in).as(name).isNotNull();
+    return in;
   }
 
   private List<NodeProcess> all() {
@@ -169,7 +201,9 @@ class RollingUpgradeTest {
     replaced.set(null);
     NodeProcess witness = managers.get(node == managers.get(0) ? 1 : 0);
     synchronized (witness) {
-      assertThat(witness.ask("settled web " + REPLICAS)).as("after " + node.name).isEqualTo("true");
+      assertThat(witness.ask("settled sleepers " + REPLICAS))
+          .as("after " + node.name)
+          .isEqualTo("true");
     }
     assertThat(sleepers()).as("tasks of all but " + node.name).containsAll(elsewhere);
   }
@@ -193,6 +227,50 @@ class RollingUpgradeTest {
     assertThat(confirmed).isNotEmpty();
     for (NodeProcess manager : managers) {
       assertThat(manager.ask("configs").split(",")).contains(confirmed.toArray(String[]::new));
+    }
+  }
+
+  @Test
+  void upgradedManagerOfAnUnfinishedSwarmRefusesWritesUntilItLeadsAndMigrates() throws Exception {
+    assembleUnfinished();
+    String nodes = managers.getFirst().ask("nodes");
+    NodeProcess leader =
+        managers.stream()
+            .filter(each -> nodes.contains(each.name + ":READY:LEADER"))
+            .findFirst()
+            .orElseThrow();
+    List<NodeProcess> followers = managers.stream().filter(each -> each != leader).toList();
+    NodeProcess upgraded = followers.getFirst();
+    NodeProcess lagging = followers.getLast();
+
+    upgraded.kill();
+    upgraded.start(today);
+    upgraded.awaitReady();
+
+    // Only a node that has registered receives the new task of a service that is pinned to it.
+    assertThat(leader.ask("run-on " + upgraded.name)).isEqualTo("Converged");
+    assertThat(upgraded.tryAsk("config refused")).startsWith("ERR").contains("finish-upgrade");
+    assertThat(leader.ask("level 11")).isEqualTo("true");
+
+    // One follower misses a write, so only the upgraded manager can win the next election.
+    lagging.kill();
+    leader.ask("config before");
+    leader.kill();
+    lagging.start();
+    lagging.awaitReady();
+    assertThat(upgraded.ask("level 12")).isEqualTo("true");
+    leader.start();
+    leader.awaitReady();
+
+    for (NodeProcess manager : managers) {
+      assertThat(manager.ask("level 12")).as(manager.name).isEqualTo("true");
+      manager.ask("config after-" + manager.name);
+      assertThat(manager.ask("configs").split(","))
+          .contains("before", "after-" + manager.name)
+          .doesNotContain("refused");
+    }
+    for (NodeProcess node : List.of(leader, lagging, workers.getFirst())) {
+      assertThat(upgraded.ask("run-on " + node.name)).as(node.name).isEqualTo("Converged");
     }
   }
 }
