@@ -619,8 +619,8 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Returns the feature level of this node's swarm, which workers know too. A version with a lower
-   * level cannot run this node.
+   * Returns the feature level of this node's swarm, which workers with a data plane of their own
+   * know too. A version with a lower level cannot run this node.
    *
    * @return the level, or 0 if this node is not a member or has not received the level since its
    *     start

@@ -87,9 +87,9 @@ public final class Migrations {
         + level
         + ", and this version needs level "
         + FeatureLevel.OLDEST
-        + "; upgrade the older nodes to Swarm4J 0.12.0 and run 'swarm4j finish-upgrade' or"
-        + " Swarm.finishUpgrade() on a manager of that version, or stop all nodes and then start"
-        + " them with this version";
+        + "; run 'swarm4j finish-upgrade' or Swarm.finishUpgrade() on a manager of Swarm4J 0.12.0"
+        + " once no node is older than that, or stop all nodes and then start them with this"
+        + " version";
   }
 
   /** Continues the migration until it is complete or the transaction is full. */

@@ -48,7 +48,8 @@ public final class LevelRaise {
               + level
               + " yet, or are down: "
               + String.join(", ", lagging)
-              + "; upgrade them, or start those that are down, and try again");
+              + "; upgrade them, or start those that are down, or remove those that will not"
+              + " return, and try again");
     }
   }
 }
