@@ -220,9 +220,6 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
             .forEach(selected::add);
       }
     }
-    return selected.stream()
-        .map(object -> NetworkStateProjection.of(object, state))
-        .map(this::restrict)
-        .toList();
+    return selected.stream().map(NetworkStateProjection::of).map(this::restrict).toList();
   }
 }

@@ -30,7 +30,6 @@ import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.network.NetworkLookup;
-import io.swarm4j.store.State;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -63,13 +62,13 @@ final class NetworkStateProjection {
   private NetworkStateProjection() {}
 
   /** Returns a copy of the object that has only the fields that data planes need. */
-  static StoreObject of(StoreObject object, State state) {
+  static StoreObject of(StoreObject object) {
     if (object instanceof Task task) {
       return task(task);
     } else if (object instanceof Service service) {
       return service(service);
     } else if (object instanceof Node node) {
-      return node(node, state);
+      return node(node);
     } else if (object instanceof Network network) {
       return network.withMeta(Meta.NEW.in(network.scope()));
     } else if (object instanceof Cluster cluster) {
@@ -85,13 +84,13 @@ final class NetworkStateProjection {
         .withFeatureLevel(cluster.featureLevel());
   }
 
-  private static Node node(Node node, State state) {
+  private static Node node(Node node) {
     NodeStatus status = node.status();
     return new Node(
         node.id(),
         Meta.NEW,
         NodeSpec.of(NodeRole.WORKER),
-        withNotices(description(node.description()), node, state),
+        withNotices(description(node.description()), node),
         new NodeStatus(state(node), "", status.address(), Instant.EPOCH),
         NodeRole.WORKER,
         node.manager() != null && node.manager().leader() ? LEADER : null,
@@ -116,7 +115,7 @@ final class NetworkStateProjection {
   }
 
   /** Tells the kernel's data planes that the leader waits for a node. */
-  private static NodeDescription withNotices(NodeDescription shown, Node node, State state) {
+  private static NodeDescription withNotices(NodeDescription shown, Node node) {
     if (CrashNotice.isAwaited(node)) {
       return CrashNotice.add(shown);
     }

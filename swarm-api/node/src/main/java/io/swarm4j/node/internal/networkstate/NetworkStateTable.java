@@ -281,6 +281,6 @@ final class NetworkStateTable {
     } else {
       topics = NetworkInterest.topicsOf(object, view);
     }
-    return topics.isEmpty() ? null : new Row(NetworkStateProjection.of(object, view), topics);
+    return topics.isEmpty() ? null : new Row(NetworkStateProjection.of(object), topics);
   }
 }
