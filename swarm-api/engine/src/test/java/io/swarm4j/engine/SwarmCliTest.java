@@ -11,6 +11,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.testing.DockerCli;
 import io.swarm4j.testing.Feature;
+import io.swarm4j.testing.Polling;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -181,6 +182,9 @@ class SwarmCliTest {
     Machine late = new Machine("late");
     late.docker("swarm", "join", "--availability", availability, "--token", token, address).ok();
     late.restart();
+    // The stored node may still be ready from its former session. Its new registration would then
+    // change its version between the CLI's read and update.
+    Polling.until("the restarted node has registered", late.node::isReady);
     manager.awaitNode("late", "READY");
 
     assertThat(manager.docker("node", "inspect", "-f", "{{.Spec.Availability}}", "late").ok())
