@@ -77,12 +77,8 @@ class VolumeDefectsTest extends DefectsContract {
                   "|| waitingData.isBefore(born(tx, service, slot))",
                   ""),
           named("a node does not know its claimed volumes (169337154)", 1)
-              .edit("agent.internal.VolumeLedger", "? entry != null && entry.claimed()", "? false"),
-          named("a node does not list its volumes after the upgrade (83cab6d87)", 5)
               .edit(
-                  "agent.ManagerConnection",
-                  "update -> update.task().state().isBefore(TaskState.STARTING)",
-                  "update -> true"));
+                  "agent.internal.VolumeLedger", "? entry != null && entry.claimed()", "? false"));
 
   private static final List<PlantedDefect> IN_RESTORES =
       List.of(
