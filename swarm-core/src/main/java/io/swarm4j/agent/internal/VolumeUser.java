@@ -1,8 +1,6 @@
 package io.swarm4j.agent.internal;
 
-import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,15 +9,32 @@ import org.jspecify.annotations.Nullable;
 
 /** A container whose named volumes hold data. Other containers may ignore their mounts. */
 public interface VolumeUser {
+  /** Where a node finds a volume or a bind folder. */
+  enum Location {
+    LOCAL,
+    /** The files are those of a plugin, or are on a network file system. */
+    SHARED,
+    ABSENT,
+    /** The container cannot check that, so the runtime's list of volumes decides. */
+    UNKNOWN
+  }
+
   /**
-   * Checks whether the volume of a mount is or would be only on this node. The stage fails if that
-   * is unknown.
+   * Looks for a volume or a bind folder without creating it. The stage fails if the engine does not
+   * answer.
    *
-   * @param homes the nodes that have a copy. An existing volume is not local if this node shares
-   *     its storage with all of them
+   * @param source the name of a volume within the task's scope, or an absolute path
    */
-  default CompletionStage<Boolean> isLocal(String volume, List<NodeId> homes) {
-    return CompletableFuture.completedFuture(true);
+  default CompletionStage<Location> locate(String source) {
+    return CompletableFuture.completedFuture(Location.UNKNOWN);
+  }
+
+  /**
+   * Describes the data of a task that is prepared and told to start, or that was adopted and has
+   * got its assignment. This method creates no volume. If the stage fails, the agent asks again.
+   */
+  default CompletionStage<DataUse> dataUse() {
+    return CompletableFuture.completedFuture(DataUse.NONE);
   }
 
   /**
