@@ -15,7 +15,8 @@ import java.util.concurrent.CompletionStage;
  * checks find a problem. Implementations are thread-safe.
  *
  * <p>A diagnosis can also have {@linkplain Diagnosis#notices notices}, which leave it healthy. The
- * notices about the whole swarm, such as those about volumes, are part of the first diagnosis.
+ * problems of the whole swarm, such as a task that waits for its data, are part of the first
+ * diagnosis. The command {@code swarm4j doctor} reports the same.
  *
  * <p>See {@code docs/troubleshooting.md} in the manual.
  */

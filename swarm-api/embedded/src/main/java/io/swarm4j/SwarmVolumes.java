@@ -9,9 +9,12 @@ import java.util.concurrent.CompletionStage;
  * Lists, moves and releases the named local volumes of all nodes of a swarm. Obtain an instance
  * from {@link Swarm#volumes()}.
  *
- * <p>A volume outlives its tasks and its service, and also survives scaling to zero. The next task
- * of a slot runs on the node that has the slot's volume, as {@link
- * io.swarm4j.model.MovePolicy#localData} specifies.
+ * <p>A volume outlives its tasks and its service, and also survives scaling to zero. A task runs on the node that has its volumes, or it waits.
+ *
+ * <pre>{@code
+ * swarm.volumes().accept("data", "w2"); // The files have been copied to w2.
+ * swarm.volumes().release("cache"); // The next task starts with an empty volume.
+ * }</pre>
  *
  * <p>Methods identify a volume by its id, its name or a unique prefix of its id. If several nodes
  * have a volume with the same name, append the node, as in {@code data@w1}.
@@ -47,10 +50,8 @@ public interface SwarmVolumes {
 
   /**
    * Makes the swarm forget a volume and the node that stores it. The replicas that used the volume
-   * can then start on any node with an empty volume. Tasks that are waiting for the volume's node
-   * stop waiting. If another copy has diverged from the volume, those replicas move to that copy
-   * instead, and a task that requires its data waits until you {@linkplain #accept accept} or
-   * release it.
+   * then start with an empty volume on a node that has no copy. This also works while a task waits
+   * for the volume. The released copy is used again only if you {@linkplain #accept accept} it.
    *
    * <p>The data stays on the node. Use {@link #delete} to delete the data as well.
    *
@@ -77,7 +78,7 @@ public interface SwarmVolumes {
    * @param volume the id, name, {@code name@node} or unique id prefix of the volume
    * @throws io.swarm4j.model.NotFoundException if there is no such volume
    * @throws io.swarm4j.model.ConflictException if the record cannot be removed, for example because
-   *     a task uses the volume
+   *     a task uses the volume, or the record is that of a bind folder
    * @since 0.4.0
    */
   default void delete(String volume) {
@@ -98,7 +99,7 @@ public interface SwarmVolumes {
 
   /**
    * Makes a node's copy of a volume the data of the volume's slots. Use this method after you have
-   * copied a volume to another node, or to choose between copies that have diverged. Tasks that
+   * copied a volume to another node, or to choose one of several copies for the tasks that wait. Tasks that
    * wait for the volume then start on that node. No other copy is deleted.
    *
    * <p>The node first confirms that it has the copy, which takes up to one heartbeat.
@@ -127,6 +128,41 @@ public interface SwarmVolumes {
    * @since 0.10.0
    */
   default CompletionStage<Void> acceptAsync(String volume, String node) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
+
+  /**
+   * Lists what an operator should check before {@linkplain #confirmRestore confirming a restore}.
+   * These are the nodes that have not reported, and the volumes of which nodes have further copies.
+   *
+   * @return one sentence for each finding, or an empty list if there is none or nothing is to be confirmed
+   * @throws io.swarm4j.model.PermissionDeniedException if this is the view of a tenant
+   * @since 0.13.0
+   */
+  default List<String> checkRestore() {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
+
+  /**
+   * Lets tasks start with local volumes again after a restore or a forced new cluster. The restored
+   * records may be outdated, so first {@linkplain #accept accept} the current copy of each volume that
+   * {@link #checkRestore} names. This method does nothing if nothing is to be confirmed.
+   *
+   * @throws io.swarm4j.model.PermissionDeniedException if this is the view of a tenant
+   * @since 0.13.0
+   */
+  default void confirmRestore() {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
+
+  /**
+   * Confirms a restore asynchronously. See {@link #confirmRestore} for the details and the possible
+   * failures.
+   *
+   * @return a stage that completes when the change is committed
+   * @since 0.13.0
+   */
+  default CompletionStage<Void> confirmRestoreAsync() {
     throw new UnsupportedOperationException("not implemented by " + getClass().getName());
   }
 }

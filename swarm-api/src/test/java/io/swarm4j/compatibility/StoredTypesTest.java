@@ -3,7 +3,7 @@ package io.swarm4j.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.swarm4j.agent.internal.VolumeLedger;
+import io.swarm4j.agent.internal.RecordedVolumes;
 import io.swarm4j.agent.internal.VolumeNeeds;
 import io.swarm4j.agent.internal.VolumeReport;
 import io.swarm4j.model.StoreObject;
@@ -57,7 +57,7 @@ class StoredTypesTest {
     roots.put("record.lost-revisions", LostRevisions.class);
     roots.put("record.queued-request", QueuedRequest.class);
     roots.put("record.volume-probe", VolumeProbes.Question.class);
-    roots.put("volume.ledger", VolumeLedger.Stored.class);
+    roots.put("volume.ledger", RecordedVolumes.Stored.class);
     roots.put("volume.needs", VolumeNeeds.class);
     roots.put("volume.report", VolumeReport.class);
     roots.put("snapshot", StoreObject.class);

@@ -10,6 +10,7 @@ import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
@@ -141,7 +142,7 @@ public final class Agent implements AutoCloseable {
     this.connection =
         new ManagerConnection(
             node, runtime, loop, chance, managers, fencing, new SessionListener());
-    this.reporter = new StatusReporter(loop, connection, meter, this::recorded);
+    this.reporter = new StatusReporter(loop, connection, meter, this::recorded, this::dataOf);
     this.shutdown =
         new AgentShutdown(
             node,
@@ -299,6 +300,11 @@ public final class Agent implements AutoCloseable {
     return run == null ? null : run.container();
   }
 
+  private @Nullable Payload dataOf(TaskId task) {
+    TaskRun run = runs.get(task);
+    return run == null ? null : run.dataUse();
+  }
+
   /** Handles a status that the leader is known to have stored. */
   private void recorded(TaskId task, TaskStatus status) {
     TaskRun run = runs.get(task);
@@ -378,7 +384,7 @@ public final class Agent implements AutoCloseable {
           meter.remembered(),
           loop.now(),
           volumes,
-          volumes().reportForRegistration());
+          null);
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.store.internal.Encoded;
 import io.swarm4j.time.Chance;
@@ -116,7 +115,7 @@ final class ManagerConnection {
     this.node = node;
     this.runtime = runtime;
     this.volumes = new VolumeInventory(runtime, loop);
-    this.deleter = new VolumeDeleter(runtime, loop, volumes.ledger());
+    this.deleter = new VolumeDeleter(runtime, loop);
     this.loop = loop;
     this.backoff = new RegistrationDelays(chance);
     this.managers = managers;
@@ -320,7 +319,7 @@ final class ManagerConnection {
   private void closeLink() {
     connection++;
     if (session >= 0) {
-      volumes.ledger().disconnected();
+      volumes.records().disconnected();
       listener.closed();
     }
     session = -1;
@@ -400,11 +399,7 @@ final class ManagerConnection {
     }
     expectedSequence++;
     if (message.manifest() != null) {
-      volumes.receive(
-          Encoded.read(VolumeManifest.class, message.manifest()),
-          !message.complete()
-              && message.updates().stream()
-                  .anyMatch(update -> update.task().state().isBefore(TaskState.STARTING)));
+      volumes.receive(Encoded.read(VolumeManifest.class, message.manifest()));
     }
     listener.assigned(message);
   }

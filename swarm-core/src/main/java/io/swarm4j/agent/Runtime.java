@@ -1,5 +1,6 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.agent.internal.RecordedVolumes;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
@@ -79,20 +80,20 @@ public interface Runtime extends AutoCloseable {
   }
 
   /**
-   * Lists the named local volumes of all scopes on this node. The swarm uses the list to find the
-   * data of a machine that has rejoined under a new node id.
+   * Lists the named local volumes of all scopes on this node. The swarm uses the list to find volumes that
+   * it has not recorded, and to notice recorded ones that are missing.
    *
-   * <p>The agent calls this method before the node registers, and about once a minute afterwards.
+   * <p>The agent calls this method before the node registers, and every 15 seconds afterwards.
    * The default implementation reports the volumes from {@link #volumes()} as belonging to the
-   * default scope.
+   * default scope. If those are {@link Volumes#NONE}, every recorded volume counts as present.
    *
    * @since 0.5.0
    */
   default CompletionStage<List<Volumes.Held>> heldVolumes() {
-    return volumes()
-        .list()
-        .thenApply(
-            all -> all.stream().map(volume -> new Volumes.Held(null, volume.name())).toList());
+    if (Volumes.NONE.equals(volumes())) {
+      return CompletableFuture.completedFuture(RecordedVolumes.UNLISTED);
+    }
+    return volumes().list().thenApply(all -> all.stream().map(volume -> new Volumes.Held(null, volume.name())).toList());
   }
 
   /**

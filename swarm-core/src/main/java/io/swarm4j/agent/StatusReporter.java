@@ -4,6 +4,7 @@ import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToManager.TaskReport;
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.Redactor;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,7 @@ final class StatusReporter {
   private final ManagerConnection connection;
   private final NodeMeter meter;
   private final BiConsumer<TaskId, TaskStatus> onAcknowledged;
+  private final Function<TaskId, @Nullable Payload> dataOf;
   private final Map<TaskId, TaskStatus> unreported = new LinkedHashMap<>();
   private final Map<TaskId, TaskStatus> progress = new LinkedHashMap<>();
   private final List<Sample> unreportedUsage = new ArrayList<>();
@@ -52,7 +55,9 @@ final class StatusReporter {
       Loop loop,
       ManagerConnection connection,
       NodeMeter meter,
-      BiConsumer<TaskId, TaskStatus> onAcknowledged) {
+      BiConsumer<TaskId, TaskStatus> onAcknowledged,
+      Function<TaskId, @Nullable Payload> dataOf) {
+    this.dataOf = dataOf;
     this.loop = loop;
     this.connection = connection;
     this.meter = meter;
@@ -142,7 +147,7 @@ final class StatusReporter {
     long bytes = 0;
     for (var rest = unreported.entrySet().iterator(); rest.hasNext() && bytes < FULL_BYTES; ) {
       Map.Entry<TaskId, TaskStatus> next = rest.next();
-      reports.add(new TaskReport(next.getKey(), next.getValue()));
+      reports.add(new TaskReport(next.getKey(), next.getValue(), dataOf.apply(next.getKey())));
       bytes += EntrySize.ofContent(next.getValue());
       if (next.getValue().state().isTerminal()) {
         unreportedUsage.addAll(meter.ofEnded(next.getKey()));

@@ -12,6 +12,7 @@ import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
@@ -190,8 +191,7 @@ final class TaskRun {
         resume(latest);
       }
       if (latest.volumes() != null && !desired.isAfter(TaskState.COMPLETE)) {
-        volumes = volumes == null ? new VolumeGate(agent, loop, this) : volumes;
-        volumes.update(latest.volumes());
+        volumes().update(latest.volumes());
       }
       if (container == null && !isOver()) {
         accept(latest);
@@ -199,7 +199,7 @@ final class TaskRun {
         shareVolumes();
         advance();
         files.refresh();
-        foundImageVolumes(status.container());
+        
       }
     } catch (RuntimeException fault) {
       // Fail only this task, so that the other assignments in the message are still applied.
@@ -246,11 +246,9 @@ final class TaskRun {
         then(running.start(), this::found);
       } else {
         watch(running);
-
-        if (running instanceof VolumeUser
-            && !latest.service().task().container().mounts().isEmpty()) {
-          var _ = running.start().thenAcceptAsync(this::foundImageVolumes, loop);
-        }
+      }
+      if (running instanceof VolumeUser user) {
+        volumes().adopted(user);
       }
       replaceAtDefect(running);
     }
@@ -276,21 +274,14 @@ final class TaskRun {
     }
   }
 
-  /**
-   * Reports the image's volumes if the leader lacks them, as it does for a task that was stored
-   * before version 0.11.0.
-   */
-  private void foundImageVolumes(@Nullable ContainerStatus running) {
-    ContainerStatus known = status.container();
-    ContainerStatus stored = assignment().task().status().container();
-    if (running != null
-        && known != null
-        && stored != null
-        && !isOver()
-        && !stored.imageVolumes().equals(running.imageVolumes())
-        && !running.imageVolumes().isEmpty()) {
-      report(status.withContainer(known.withImageVolumes(running.imageVolumes())));
-    }
+  private VolumeGate volumes() {
+    volumes = volumes == null ? new VolumeGate(agent, loop, this) : volumes;
+    return volumes;
+  }
+
+  /** Returns the encoded description of the task's data for the leader, or null if there is none. */
+  @Nullable Payload dataUse() {
+    return volumes == null || !isLive() ? null : volumes.dataUse();
   }
 
   private void watch(Container running) {
@@ -332,10 +323,10 @@ final class TaskRun {
     made.onLinger(why -> loop.execute(() -> lingers(why)));
     readiness.followAddress(made);
     Runnable prepare = () -> then(made.prepare(), done -> prepared());
-    if (volumes == null) {
+    if (volumes == null && !(made instanceof VolumeUser)) {
       prepare.run();
     } else {
-      volumes.beforePreparation(made, prepare);
+      volumes().beforePreparation(made, prepare);
     }
   }
 
@@ -394,8 +385,7 @@ final class TaskRun {
 
   private void shareVolumes() {
     if (container instanceof VolumeUser user) {
-      VolumeSharing sharing = VolumeSharing.of(assignment().service());
-      user.share(volumes == null ? sharing : sharing.withRequired(volumes.isRequired()));
+      user.share(VolumeSharing.of(assignment().service()));
     }
   }
 
@@ -422,7 +412,7 @@ final class TaskRun {
     Container present = Objects.requireNonNull(container);
     status = status.withContainer(started.withPayloads(files.givenVersions()));
     if (volumes != null) {
-      volumes.started();
+      volumes.started(started);
     }
     then(present.exit(), this::exited);
     if (!stopping && !status.isStopping() && !isOver()) {

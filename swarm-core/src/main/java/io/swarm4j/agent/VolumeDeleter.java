@@ -1,7 +1,6 @@
 package io.swarm4j.agent;
 
 import io.swarm4j.agent.internal.VolumeDeletion;
-import io.swarm4j.agent.internal.VolumeLedger;
 import io.swarm4j.time.Loop;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -21,12 +20,11 @@ final class VolumeDeleter {
 
   private final Runtime runtime;
   private final Loop loop;
-  private final VolumeLedger ledger;
+  
   private final Set<VolumeDeletion> running = new HashSet<>();
   private final Set<VolumeDeletion> done = new LinkedHashSet<>();
 
-  VolumeDeleter(Runtime runtime, Loop loop, VolumeLedger ledger) {
-    this.ledger = ledger;
+  VolumeDeleter(Runtime runtime, Loop loop) {
     this.runtime = runtime;
     this.loop = loop;
   }
@@ -51,7 +49,7 @@ final class VolumeDeleter {
   private void ended(VolumeDeletion order, @Nullable Throwable failure) {
     running.remove(order);
     if (failure == null) {
-      ledger.removed(new Volumes.Held(order.scope(), order.volume()));
+      
       done.add(order);
     } else {
       LOG.warn("{} failed and will be retried: {}", order, failure.getMessage());

@@ -1,56 +1,60 @@
 package io.swarm4j.agent;
 
-import io.swarm4j.agent.internal.CopyFacts.Presence;
-import io.swarm4j.agent.internal.VolumeLedger;
+import io.swarm4j.agent.internal.DataRemedies;
+import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.VolumeNeeds;
 import io.swarm4j.agent.internal.VolumeNeeds.Need;
 import io.swarm4j.agent.internal.VolumeUser;
+import io.swarm4j.agent.internal.VolumeUser.Location;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.internal.Encoded;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
-import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one task from getting its local volumes until they hold its data and have no former writer.
- * The leader states its conditions in {@link VolumeNeeds}, and the node's ledger knows which
- * volumes must exist. A waiting task does not fail, so it uses no restart attempt.
+ * Keeps one task from getting its volumes until they hold its data, have no former writer, and the
+ * leader permits its server to run. The leader states its conditions in {@link VolumeNeeds}, and the
+ * {@link RecordedVolumes} say which volumes must exist. A waiting task does not fail, so it uses no
+ * restart attempt.
  *
  * <p>This class is confined to the agent's loop.
  */
 final class VolumeGate {
   private static final Duration POLL = Duration.ofSeconds(5);
 
-  /** How long a listing counts as current, so that the steps of one start share it. */
-  private static final Duration FRESH = Duration.ofSeconds(1);
-
   private final Agent agent;
   private final Loop loop;
   private final TaskRun run;
-  private final Map<String, Boolean> local = new HashMap<>();
   private VolumeNeeds needs = VolumeNeeds.NONE;
+  private Map<String, Location> located = Map.of();
+  private @Nullable DataUse use;
   private @Nullable Runnable waiting;
   private @Nullable CompletableFuture<Void> blockedContainer;
-  private @Nullable MonotonicTime listedAt;
   private Timer poll = Timer.NONE;
   private boolean checksExistence;
+  private boolean starts;
   private boolean containerChecks;
   private boolean asking;
 
-  /** Whether the latest question to the runtime is open or has failed. */
-  private boolean unanswered;
-
-  /** Whether a question has stayed unanswered until a poll. */
+  /** Whether a question to the runtime has failed, or has stayed open until a poll. */
   private boolean overdue;
 
   private boolean reported;
@@ -70,8 +74,9 @@ final class VolumeGate {
     check();
   }
 
-  boolean isRequired() {
-    return needs.required();
+  /** Returns the encoded {@link DataUse} for the task's reports, or null if there is none. */
+  @Nullable Payload dataUse() {
+    return use == null || use.data().isEmpty() ? null : Encoded.of(DataUse.class, use);
   }
 
   /** Runs {@code prepare} once the container may create its volumes. */
@@ -82,26 +87,50 @@ final class VolumeGate {
               CompletableFuture<Void> open = new CompletableFuture<>();
               loop.execute(() -> {
                 blockedContainer = open;
-                await(true, () -> open.complete(null));
+                await(true, false, () -> open.complete(null));
               });
               return open;
             });
-    await(true, prepare);
+    await(true, false, prepare);
   }
 
   /** Runs {@code start} once the prepared task may start. */
   void beforeStart(Runnable start) {
-    await(!containerChecks, start);
+    await(!containerChecks, true, start);
   }
 
-  /** Enters the volumes of a task that has started in the ledger. */
-  void started() {
-    needs.volumes().forEach(need -> ledger().started(key(need), slot(), run.id(), need.writes()));
-    agent.volumes().started(needs.volumes().stream().map(this::key).toList());
+  /** Notes the start of the task. Lists the volumes if its status does not say that they exist. */
+  void started(ContainerStatus status) {
+    needs.volumes().forEach(need -> agent.volumes().records().setGivenUp(key(need.name()), false));
+    if (status.localVolumes() == null && !needs.volumes().stream().allMatch(need -> mustExist(need.name()))) {
+      var _ = agent.volumes().list();
+    }
   }
 
-  private void await(boolean withExistence, Runnable next) {
+  /** Reports the data of an adopted container, which needs no permit because it runs already. */
+  void adopted(VolumeUser container) {
+    container.dataUse().whenCompleteAsync(
+        (found, failure) -> {
+          if (failure == null) {
+            described(found);
+          } else if (run.isLive()) {
+            poll = loop.schedule(POLL, () -> adopted(container));
+          }
+        },
+        loop);
+  }
+
+  private void described(DataUse found) {
+    use = found;
+    if (!found.data().isEmpty() && run.isLive()) {
+      run.report(run.status());
+    }
+  }
+
+  private void await(boolean withExistence, boolean isStart, Runnable next) {
     checksExistence = withExistence;
+    starts = isStart;
+    located = Map.of();
     waiting = next;
     check();
   }
@@ -116,16 +145,12 @@ final class VolumeGate {
       }
       return;
     }
-    if (!needs.volumes().stream().allMatch(need -> isGranted(need) && hasNoFormerWriter(need))
-        || (checksExistence && !needs.volumes().stream().allMatch(this::exists))) {
-      poll =
-          loop.schedule(
-              POLL,
-              () -> {
-                overdue = unanswered;
-                local.clear();
-                check();
-              });
+    if (!(hasItsVolumes() && needs.volumes().stream().allMatch(this::hasNoFormerWriter) && (!starts || isPermitted()))) {
+      poll = loop.schedule(POLL, () -> {
+        overdue |= asking;
+        located = Map.of();
+        check();
+      });
       return;
     }
     waiting = null;
@@ -136,35 +161,88 @@ final class VolumeGate {
     run.attempt(next);
   }
 
-  /**
-   * Checks that the leader has no objection, or that the objection does not apply to this volume.
-   */
-  private boolean isGranted(Need need) {
-    VolumeNeeds.Hold hold = need.hold();
-    if (hold == null) {
-      return true;
+  /** Checks that the leader has no objection to any local volume, and that no required one is missing. */
+  private boolean hasItsVolumes() {
+    List<String> required = checksExistence ? requiredVolumes() : List.of();
+    List<String> unknown =
+        Stream.concat(needs.volumes().stream().filter(need -> need.hold() != null).map(Need::name), required.stream())
+            .filter(name -> !located.containsKey(name))
+            .distinct()
+            .toList();
+    if (!unknown.isEmpty() && !ask(() -> locate(unknown), found -> {
+      found.putAll(located);
+      located = found;
+    })) {
+      String name = unknown.getFirst();
+      return overdue && waitFor(name, DataRemedies.noun(name) + " cannot be checked, because the node's engine does not answer; repair that engine");
     }
-    if (run.container() instanceof VolumeUser user && !local.containsKey(need.name())) {
-      ask(() ->
-          user.isLocal(need.name(), hold.homes())
-              .thenApplyAsync(
-                  answer -> {
-                    local.put(need.name(), answer);
-                    return true;
-                  },
-                  loop));
-      return overdue && waitFor(need, hold.message());
+    for (Need need : needs.volumes()) {
+      VolumeNeeds.Hold hold = need.hold();
+      if (hold != null && located.get(need.name()) != Location.SHARED) {
+        return waitFor(need.name(), hold.message());
+      }
     }
-    return !local.getOrDefault(need.name(), hold.seen()) || waitFor(need, hold.message());
+    for (String name : required) {
+      if (located.get(name) == Location.ABSENT) {
+        if (!reported) {
+          var _ = agent.volumes().list(); // The leader learns of the loss from the list.
+        }
+        return waitFor(name, DataRemedies.missing(run.assignment().task().scope(), name, agent.runtime().describe().hostname()));
+      }
+    }
+    return true;
+  }
+
+  private List<String> requiredVolumes() {
+    Stream<String> named = needs.volumes().stream().filter(need -> needs.required() && !need.cache()).map(Need::name);
+    Stream<String> kept =
+        Stream.ofNullable(use)
+            .flatMap(known -> known.data().stream())
+            .filter(data -> data.kind() == DataUse.Kind.KEPT)
+            .map(DataUse.Data::source);
+    return Stream.concat(named, kept).filter(this::mustExist).toList();
+  }
+
+  private boolean mustExist(String volume) {
+    return agent.volumes().records().mustExist(key(volume));
+  }
+
+  /** Looks for volumes through the container, or else in a new list of the runtime. */
+  private CompletionStage<Map<String, Location>> locate(List<String> names) {
+    Map<String, CompletableFuture<Location>> answers = new LinkedHashMap<>();
+    for (String name : names) {
+      answers.put(
+          name,
+          run.container() instanceof VolumeUser user
+              ? user.locate(name).toCompletableFuture()
+              : CompletableFuture.completedFuture(Location.UNKNOWN));
+    }
+    CompletableFuture<Void> all = CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new));
+    Function<@Nullable Void, CompletableFuture<Boolean>> listIfNeeded =
+        _ -> answers.values().stream().anyMatch(answer -> answer.join() == Location.UNKNOWN)
+            ? agent.volumes().list()
+            : CompletableFuture.completedFuture(true);
+    return (all.isDone() ? all.thenCompose(listIfNeeded) : all.thenComposeAsync(listIfNeeded, loop))
+        .thenApply(listed -> {
+          if (!listed) {
+            throw new UnavailableException("the runtime does not list its volumes");
+          }
+          Map<String, Location> found = new HashMap<>();
+          answers.forEach((name, answer) ->
+              found.put(
+                  name,
+                  answer.join() != Location.UNKNOWN
+                      ? answer.join()
+                      : agent.volumes().holds(key(name)) ? Location.LOCAL : Location.ABSENT));
+          return found;
+        });
   }
 
   private boolean hasNoFormerWriter(Need need) {
     for (TaskId id : need.formerWriters()) {
       TaskRun writer = agent.run(id);
       if (writer != null && writer.isLive() && writer.container() instanceof VolumeUser) {
-        if (report(
-            new Reason.AwaitingPredecessor(id),
-            "waiting for a stopping task that writes to volume " + need.name())) {
+        if (report(new Reason.AwaitingPredecessor(id), "waiting for a stopping task that writes to volume " + need.name())) {
           writer.over().thenRunAsync(this::check, loop);
         }
         return false;
@@ -173,81 +251,53 @@ final class VolumeGate {
     return true;
   }
 
-  /** Checks that a volume still has its data, or that the task may start without the data. */
-  private boolean exists(Need need) {
-    Volumes.Held volume = key(need);
-    if (!ledger().expects(volume)) {
+  /** Reports the task's data to the leader, and checks whether the leader has answered with a permit. */
+  private boolean isPermitted() {
+    if (use == null && run.container() instanceof VolumeUser user && !ask(user::dataUse, this::described)) {
+      return false;
+    }
+    VolumeNeeds.Permit permit = needs.permit();
+    if (use == null || use.data().isEmpty() || permit == null || permit.granted()) {
       return true;
     }
-    if (listedAt == null || listedAt.plus(FRESH).isBefore(MonotonicTime.now(loop))) {
-      boolean silent = overdue && (asking || listedAt == null);
-      if (silent && !needs.required() && !ledger().isRequired(volume)) {
-        return true;
-      }
-      ask(() ->
-          agent
-              .volumes()
-              .list()
-              .thenApply(answered -> {
-                listedAt = answered ? MonotonicTime.now(loop) : null;
-                return answered;
-              }));
-      return silent
-          && waitFor(
-              need,
-              "volume "
-                  + need.name()
-                  + " cannot be checked, because the node cannot list its volumes; repair the node's engine");
+    Reason reason = permit.reason();
+    if (reason != null) {
+      report(reason, permit.message());
     }
-    boolean missing = !agent.volumes().holds(volume);
-    if (needs.required() && (missing || ledger().isReplacedFor(volume, slot()))) {
-      return waitFor(
-          need,
-          VolumeNeeds.describe(
-              missing ? Presence.MISSING : Presence.REPLACED,
-              run.assignment().task().scope(),
-              need.name(),
-              agent.runtime().describe().hostname()));
-    } else if (missing) {
-      // Another service must not mistake the empty volume for its data, even after a power failure.
-      CompletableFuture<Boolean> recorded = ledger().replace(volume);
-      if (ledger().isRequired(volume) && !recorded.getNow(false)) {
-        ask(() -> recorded);
-        return waitFor(
-            need,
-            "volume "
-                + need.name()
-                + " is missing, and the node has yet to record that; if this lasts, check its data directory");
-      }
-    }
-    return true;
+    return false;
   }
 
   /**
-   * Asks the runtime, and checks again if it answers. After a failure, the next poll asks again.
+   * Asks the runtime, and returns whether the answer has been passed on already. A later answer
+   * causes another check. After a failure, the next poll asks again.
    */
-  private void ask(Supplier<CompletionStage<Boolean>> question) {
-    if (!asking) {
-      asking = true;
-      unanswered = true;
-      question
-          .get()
-          .whenCompleteAsync(
-              (answered, failure) -> {
-                asking = false;
-                if (failure == null && answered) {
-                  unanswered = false;
-                  overdue = false;
-                  check();
-                }
-              },
-              loop);
+  private <T> boolean ask(Supplier<CompletionStage<T>> question, Consumer<T> answered) {
+    if (asking) {
+      return false;
     }
+    CompletableFuture<T> answer = question.get().toCompletableFuture();
+    if (answer.state() == Future.State.SUCCESS) {
+      overdue = false;
+      answered.accept(answer.resultNow());
+      return true;
+    }
+    asking = true;
+    var _ = answer.whenCompleteAsync(
+        (value, failure) -> {
+          asking = false;
+          overdue = failure != null;
+          if (failure == null) {
+            answered.accept(value);
+            check();
+          }
+        },
+        loop);
+    return false;
   }
 
   /** Reports that the task waits for a volume, and returns false. */
-  private boolean waitFor(Need need, String message) {
-    report(new Reason.AwaitingVolume(need.name()), message);
+  private boolean waitFor(String volume, String message) {
+    report(new Reason.AwaitingVolume(volume), message);
     return false;
   }
 
@@ -262,15 +312,7 @@ final class VolumeGate {
     return changed;
   }
 
-  private VolumeLedger ledger() {
-    return agent.volumes().ledger();
-  }
-
-  private Volumes.Held key(Need need) {
-    return new Volumes.Held(run.assignment().scope(), need.name());
-  }
-
-  private String slot() {
-    return run.assignment().service().name() + "." + run.assignment().task().slot();
+  private Volumes.Held key(String volume) {
+    return new Volumes.Held(run.assignment().scope(), volume);
   }
 }

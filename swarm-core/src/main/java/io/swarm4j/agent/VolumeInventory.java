@@ -1,7 +1,8 @@
 package io.swarm4j.agent;
 
-import io.swarm4j.agent.internal.LedgerRuntime;
-import io.swarm4j.agent.internal.VolumeLedger;
+import io.swarm4j.agent.internal.EngineVolumeNames;
+import io.swarm4j.agent.internal.RecordedVolumes;
+import io.swarm4j.agent.internal.RuntimeWithRecords;
 import io.swarm4j.agent.internal.VolumeManifest;
 import io.swarm4j.agent.internal.VolumeReport;
 import io.swarm4j.model.Payload;
@@ -17,18 +18,17 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists the volumes on a node periodically and on request, enters them in the ledger, and tracks
+ * Lists the volumes on a node periodically and on request, compares them with the records, and tracks
  * whether the leader has received the latest list. This class is confined to the agent's loop.
  */
 final class VolumeInventory {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeInventory.class);
-  private static final Duration REFRESH = Duration.ofMinutes(1);
+  private static final Duration REFRESH = Duration.ofSeconds(15);
 
   /**
    * How long the agent waits for the first list of volumes before it registers without one. This
@@ -44,10 +44,10 @@ final class VolumeInventory {
 
   private final Runtime runtime;
   private final Loop loop;
-  private final VolumeLedger ledger;
-
-  /** The volumes on which tasks have started before the ledger had noted them. */
-  private final Set<Volumes.Held> startedOn = new HashSet<>();
+  private final RecordedVolumes records;
+  private List<VolumeManifest.Probe> probes = List.of();
+  private long listingMark;
+  private boolean unlisted;
 
   private @Nullable List<Volumes.Held> latest;
   private @Nullable List<Volumes.Held> sent;
@@ -63,7 +63,7 @@ final class VolumeInventory {
   VolumeInventory(Runtime runtime, Loop loop) {
     this.runtime = runtime;
     this.loop = loop;
-    this.ledger = LedgerRuntime.ledgerOf(runtime);
+    this.records = RuntimeWithRecords.recordsOf(runtime);
     this.listedAt = MonotonicTime.now(loop);
   }
 
@@ -87,35 +87,27 @@ final class VolumeInventory {
             loop);
   }
 
-  VolumeLedger ledger() {
-    return ledger;
+  RecordedVolumes records() {
+    return records;
   }
 
-  /** Lists the volumes after a task has started, unless all of the task's volumes are noted. */
-  void started(List<Volumes.Held> volumes) {
-    volumes.stream().filter(volume -> !ledger.expects(volume)).forEach(startedOn::add);
-    if (volumes.stream().anyMatch(volume -> !ledger.expects(volume) || !holds(volume))) {
-      var _ = list();
-    }
-  }
 
-  /** Checks whether the latest successful listing has a volume. */
+  /** Checks whether the latest listing has a volume. One that no listing can show counts as present. */
   boolean holds(Volumes.Held volume) {
-    return held != null && held.contains(volume);
+    return unlisted || EngineVolumeNames.isFolder(volume.name()) || (held != null && held.contains(volume));
   }
 
-  /**
-   * Takes over the leader's manifest.
-   *
-   * @param startsTasks whether the manifest comes with new tasks, whose starts cause a listing
-   *     anyway
-   */
-  void receive(VolumeManifest manifest, boolean startsTasks) {
-    ledger.receive(manifest);
-    // A new task may wait for long, so the volume of a task that has started is noted without it.
-    startedOn.removeIf(ledger::expects);
-    if (!manifest.probes().isEmpty()
-        || ledger.hasUnseen(volume -> !startsTasks || startedOn.contains(volume))) {
+  /** Takes over the leader's manifest. */
+  void receive(VolumeManifest manifest) {
+    records.receive(manifest);
+    probes = manifest.probes();
+    List<Volumes.Held> removed = manifest.removed();
+    boolean released = removed != null && !removed.isEmpty();
+    if (released) {
+      confirmed = null; // The leader does not know which of those volumes the node still has.
+      sent = null;
+    }
+    if (released || !probes.isEmpty() || (removed == null && !manifest.entries().isEmpty())) {
       var _ = list();
     }
   }
@@ -131,15 +123,15 @@ final class VolumeInventory {
     }
     listing = true;
     listedAt = MonotonicTime.now(loop);
-    VolumeManifest asked = ledger.manifest();
-    Consumer<Set<Volumes.Held>> toLedger = ledger.beginListing();
+    List<VolumeManifest.Probe> asked = probes;
+    long mark = records.mark();
     BiFunction<@Nullable List<Volumes.Held>, @Nullable Throwable, Boolean> end =
         (volumes, failure) -> {
           if (volumes == null) {
             LOG.debug("The volumes of this node could not be listed.", failure);
           } else {
-            listed(volumes, asked == null ? List.of() : asked.probes());
-            toLedger.accept(Objects.requireNonNull(held));
+            listed(volumes, asked);
+            listingMark = mark;
           }
           listNext();
           return volumes != null;
@@ -157,11 +149,10 @@ final class VolumeInventory {
     }
   }
 
-  private void listed(List<Volumes.Held> volumes, List<VolumeManifest.Probe> probes) {
+  private void listed(List<Volumes.Held> volumes, List<VolumeManifest.Probe> asked) {
     held = new HashSet<>(volumes);
-    startedOn.retainAll(held);
-    answers =
-        probes.stream()
+    unlisted = RecordedVolumes.isUnlisted(volumes);
+    answers = asked.stream()
             .map(probe -> new VolumeReport.Answer(probe, holds(probe.volume())))
             .toList();
     latest =
@@ -176,20 +167,11 @@ final class VolumeInventory {
             .toList();
   }
 
-  /** Returns the encoded {@link VolumeReport} for a registration, or null without a manifest. */
-  @Nullable Payload reportForRegistration() {
-    VolumeManifest manifest = ledger.manifest();
-    sentReport = new VolumeReport(null, List.of(), List.of());
-    confirmedReport = sentReport;
-    return manifest == null
-        ? null
-        : Encoded.of(VolumeReport.class, new VolumeReport(manifest, List.of(), List.of()));
-  }
 
   /** Returns the encoded {@link VolumeReport} for a heartbeat, or null if the leader has it. */
   @Nullable Payload reportForHeartbeat() {
     VolumeReport report =
-        new VolumeReport(null, held == null ? List.of() : ledger.sightings(held), answers);
+        new VolumeReport(null, held == null || unlisted ? List.of() : records.sightings(held, listingMark), answers);
     sentReport = report;
     return report.equals(confirmedReport) ? null : Encoded.of(VolumeReport.class, report);
   }
@@ -199,6 +181,8 @@ final class VolumeInventory {
    * been listed yet.
    */
   @Nullable List<Volumes.Held> forRegistration() {
+    sentReport = new VolumeReport(null, List.of(), List.of());
+    confirmedReport = sentReport;
     sent = latest;
     confirmed = latest;
     return latest;

@@ -108,7 +108,7 @@ final class AssignmentRouter {
         refresh(commit.after(), change.latest().scope(), news.which(), touched);
       } else if (change.before() instanceof Service before
           && change.after() instanceof Service after
-          && VolumeSharing.isDeclared(before.spec()) != VolumeSharing.isDeclared(after.spec())) {
+          && VolumeSharing.differ(before.spec(), after.spec())) {
         commit.after().tasksOf(after.id()).stream()
             .filter(task -> task.isDesiredAlive() && task.holdsNode())
             .filter(task -> !task.state().isBefore(TaskState.ASSIGNED))

@@ -30,7 +30,6 @@ import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.volume.internal.StorageClaims;
 import io.swarm4j.volume.internal.TaskGrants;
 import io.swarm4j.volume.internal.UnrecordedVolumes;
-import io.swarm4j.volume.internal.VolumeRecovery;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -70,7 +69,7 @@ public final class Dispatcher implements Reconciler {
   private final Leases leases;
   private final ClockVotes clocks;
   private final AssignmentRouter router;
-  private final VolumeRecovery recovery = new VolumeRecovery();
+  
   private @Nullable UsageHandover handover;
   private @Nullable ControlLoop controlLoop;
   private @Nullable Control control;
@@ -311,11 +310,7 @@ public final class Dispatcher implements Reconciler {
     }
     StorageFencing.registered(
         tx, node, ready, register.inventory() == null ? List.of() : register.inventory().tasks());
-    recovery.registered(
-        tx,
-        ready,
-        register.ledger(),
-        register.inventory() == null ? List.of() : register.inventory().tasks());
+    
     if (register.volumes() != null) {
       UnrecordedVolumes.report(tx, node.id(), register.volumes());
     }
@@ -385,12 +380,12 @@ public final class Dispatcher implements Reconciler {
     handover = new UsageHandover(loop, Objects.requireNonNull(controlLoop), streams, ledger);
     ledger.begin(newControl, tx);
     TaskGrants.tidy(tx);
-    List<NodeId> down = recovery.begin(tx);
+    
     StorageClaims.releaseRemovedNodes(tx);
     LanClaims.releaseRemovedNodes(tx);
     leases.begin(newControl, controlLoop, fencing(newControl, tx), tx);
     liveness.begin(newControl, Objects.requireNonNull(controlLoop), tx);
-    down.forEach(node -> liveness.awaitDownNode(node, later -> recovery.giveUp(later, node)));
+    
   }
 
   /** Returns the manager's fencing, or one that waits for a leader with a fence command. */
@@ -420,7 +415,7 @@ public final class Dispatcher implements Reconciler {
     }
     TaskGrants.follow(changes, tx);
     liveness.markUnknown(tx);
-    recovery.finishIfComplete(tx);
+    
     ledger.reconcile(changes, tx);
   }
 

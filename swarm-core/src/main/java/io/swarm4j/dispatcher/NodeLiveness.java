@@ -612,18 +612,6 @@ final class NodeLiveness {
     }
   }
 
-  /**
-   * Calls {@code giveUp} when a node that is already down has had as much time to register with
-   * this leader as any other node.
-   */
-  void awaitDownNode(NodeId id, Consumer<Transaction> giveUp) {
-    Control leading = Objects.requireNonNull(control);
-    reconnectGrace.await(
-        leading,
-        id,
-        grace(ReconnectGrace.ELECTION_BEATS),
-        tx -> groupChanges.whenOver(leading, id, tx, giveUp));
-  }
 
   /**
    * Sets the state of the nodes that were connected to the previous leader to {@code UNKNOWN}. If

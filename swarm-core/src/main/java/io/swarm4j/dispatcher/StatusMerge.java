@@ -13,6 +13,7 @@ import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.LanClaims;
+import io.swarm4j.volume.internal.ServerClaims;
 import io.swarm4j.volume.internal.StorageClaims;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +34,10 @@ final class StatusMerge {
   private StatusMerge() {}
 
   static void apply(Transaction tx, NodeId node, List<ToManager.TaskReport> reports) {
-    reports.forEach(report -> apply(tx, node, report.task(), report.status()));
+    for (ToManager.TaskReport report : reports) {
+      apply(tx, node, report.task(), report.status());
+      ServerClaims.report(tx, node, report);
+    }
     Predicate<TaskId> hasEnded =
         task ->
             reports.stream()
@@ -51,6 +55,7 @@ final class StatusMerge {
   static void markMissing(Transaction tx, Node node, ToManager.Inventory inventory) {
     Set<TaskId> present = new HashSet<>(inventory.tasks());
     StorageClaims.release(tx, node.id(), task -> !present.contains(task));
+    ServerClaims.release(tx, node.id(), task -> !present.contains(task));
     LanClaims.release(tx, node.id(), task -> !present.contains(task));
     for (Task task : tx.tasksOn(node.id())) {
       if (task.isDesiredAlive()

@@ -22,8 +22,8 @@ import java.util.Map;
  *     label is {@code swarm4j.moves.on-placement-change}, with the value {@code gradual} (the
  *     default), {@code at-once} or {@code new-tasks}
  * @param localData whether a new task prefers or requires the node that has its slot's named
- *     volume. The label is {@code swarm4j.moves.local-data}, with the value {@code prefers} (the
- *     default) or {@code requires}
+ *     volume. The label is {@code swarm4j.moves.local-data}, with the value {@code requires} (the
+ *     default) or {@code prefers}
  * @since 0.2.0
  */
 public record MovePolicy(
@@ -46,7 +46,7 @@ public record MovePolicy(
    */
   public static final MovePolicy DEFAULT =
       new MovePolicy(
-          Allowance.percent(25), 0, OnDrain.GRADUAL, OnPlacementChange.GRADUAL, LocalData.PREFERS);
+          Allowance.percent(25), 0, OnDrain.GRADUAL, OnPlacementChange.GRADUAL, LocalData.REQUIRES);
 
   /** Specifies how tasks leave a node that is drained. */
   public enum OnDrain {
@@ -78,14 +78,12 @@ public record MovePolicy(
    */
   public enum LocalData {
     /**
-     * The task runs on the volume's node if possible. Otherwise it starts on another node, without
-     * the data.
+     * The volumes are caches. The task runs on their node if possible, and otherwise starts on another
+     * node without the data. This has no effect on a volume that another service requires.
      */
     PREFERS,
     /**
-     * The task waits until the node that has its volume can run it. {@link
-     * ScopePolicy#awaitsRemovedNodes} decides whether the task keeps waiting after the operator has
-     * removed that node from the swarm.
+     * The task waits until the node that has its volume can run it, even if that node was removed.
      */
     REQUIRES
   }

@@ -1,14 +1,14 @@
 package io.swarm4j.model;
 
 /**
- * A condition that the doctor reports although it is no fault of the swarm, such as data that the
- * swarm does not protect. A notice stops no task, and does not make a diagnosis unhealthy. The
+ * A condition that the doctor reports although it is no fault of the swarm, such as a port that is
+ * closed for IPv6. A notice stops no task, and does not make a diagnosis unhealthy. The
  * doctor repeats the notice for as long as the condition lasts.
  *
  * <pre>{@code
  * swarm.doctor().check().stream()
  *     .flatMap(diagnosis -> diagnosis.notices().stream())
- *     .filter(notice -> notice.kind() == Notice.Kind.DATA_LEFT_BEHIND)
+ *     .filter(notice -> notice.kind() == Notice.Kind.PORT_CLOSED_ON_IPV6)
  *     .forEach(System.out::println);
  * }</pre>
  *
@@ -28,14 +28,7 @@ public record Notice(Kind kind, String subject, String text, String remedy) {
    * @since 0.11.0
    */
   public enum Kind {
-    /** A service requires its local data, but writes to a bind mount, which has no home. */
-    UNPROTECTED_BIND_MOUNT,
-    /** An image declares a volume below a mount, so the files at that path end with each task. */
-    IMAGE_VOLUME_BELOW_MOUNT,
-    /** A node has a copy of a volume with data that the service no longer uses. */
-    DATA_LEFT_BEHIND,
-    /** A reader or a job runs on another node than the data of the service that writes. */
-    APART_FROM_DATA,
+    
 
     /**
      * A published port is bound to an IPv6 address, on which the kernel's data plane does not open
@@ -57,15 +50,7 @@ public record Notice(Kind kind, String subject, String text, String remedy) {
      *
      * @since 0.12.0
      */
-    PRIVATE_NETWORK_OPEN,
-
-    /**
-     * Several readers or tasks of a job run on the node of their volume's writer, although their
-     * service prefers to spread them.
-     *
-     * @since 0.12.0
-     */
-    GATHERED_AT_WRITER
+    PRIVATE_NETWORK_OPEN
   }
 
   /** Returns the notice as one line for users. */

@@ -635,11 +635,8 @@ public record ServiceSpec(
   }
 
   /**
-   * Returns a copy of this spec whose tasks mount a named volume. Each node creates the volume when
-   * a task first needs it there.
-   *
-   * <p>By default, a task starts with an empty volume on another node if the node with its data is
-   * unavailable. A database should therefore also call {@link #withLocalDataRequired}.
+   * Returns a copy of this spec whose tasks mount a named volume. The volume is created for the first
+   * task, and later tasks run on its node or wait. See {@code docs/volumes.md} in the manual.
    *
    * @param volume the name of the volume
    * @param target the absolute path inside the task; an earlier mount at this path is replaced
@@ -652,10 +649,10 @@ public record ServiceSpec(
   }
 
   /**
-   * Returns a copy of this spec whose tasks wait for the node that has their volumes, instead of
-   * starting with empty volumes on another node. This sets the label {@code
-   * swarm4j.moves.local-data} to {@code requires}. See {@code
-   * docs/volumes.md#when-the-home-is-unavailable} in the manual.
+   * Returns a copy of this spec whose label {@code swarm4j.moves.local-data} is {@code requires}. Tasks
+   * wait for their named volumes without that label too. It also ties them to their writable bind
+   * folders, and makes them wait for the same program in containers that the swarm does not manage.
+   * See {@code docs/volumes.md#a-second-writer} in the manual.
    *
    * @return the changed spec
    * @since 0.12.0

@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named local volume on its home node. The swarm records it when it first places a task that
- * mounts it, and keeps it until it is released. As in Docker, volumes of the same name on different
+ * The record of a named local volume or of a bind folder on its home node. The swarm makes it when the
+ * first task that mounts the name is told to start, and keeps it until it is released. As in Docker, volumes of the same name on different
  * nodes are different volumes.
  *
  * @param id its identity
@@ -13,9 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param name its name, with placeholders filled in
  * @param home the node that has its data; it may have been removed since
  * @param hostname host name of that node
- * @param claims the slots whose data it holds; empty if all have moved to other nodes
- * @param awaited whether a recovery has removed its home from the swarm. That machine is expected
- *     to join again, so tasks that require the data wait for it
+ * @param claims the slots whose data it holds; empty for a former copy. The list omits further slots of its services once it has 100 entries
+ * @param awaited true only in a record of 0.12.0 or earlier whose home a recovery has removed. This has no effect
  * @since 0.3.0
  */
 public record Volume(
@@ -39,7 +38,7 @@ public record Volume(
    * @param hostname the host name of the home node
    * @param claims the slots whose data the volume holds, or an empty list if all of them have moved
    *     to other nodes
-   * @param awaited whether a recovery has removed the home node, which is expected to join again
+   * @param awaited false, unless an earlier version has stored the record
    * @since 0.5.0
    */
   public Volume {

@@ -13,6 +13,7 @@ import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.orchestrator.internal.Placements;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.WorkerDeclarations;
+import io.swarm4j.volume.internal.Home;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -39,7 +40,7 @@ record CallRoute(boolean restricts, List<Node> nodes) {
       return ANYWHERE;
     }
     Map<String, String> arguments = JobVariables.arguments(run.parameters());
-    NodeId home = LocalData.onlyHome(tx, service.id(), service.spec(), slot);
+    NodeId home = Home.of(tx, service, service.spec(), slot).onlyNode();
     List<Node> nodes = new ArrayList<>();
     boolean restricts = false;
     for (Node node : tx.nodes()) {

@@ -1,19 +1,14 @@
 package io.swarm4j.orchestrator;
 
 import io.swarm4j.model.Internal;
-import io.swarm4j.model.NodeId;
-import io.swarm4j.model.ServiceId;
-import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.model.SlotKey;
-import io.swarm4j.model.Task;
-import io.swarm4j.store.State;
-import io.swarm4j.volume.internal.DataPolicies;
-import io.swarm4j.volume.internal.VolumeHomes;
-import org.jspecify.annotations.Nullable;
+import io.swarm4j.model.Volume;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.internal.LostRevisions;
+import io.swarm4j.volume.internal.UnrecordedVolumes;
+import io.swarm4j.volume.internal.VolumeMarks;
 
 /**
- * Finds the node on which the tasks of a slot have left data in node-local volumes. That node is
- * called the slot's home.
+ * Connects the orchestrator to the records of local volumes.
  */
 @Internal
 public final class LocalData {
@@ -27,34 +22,11 @@ public final class LocalData {
     return new VolumeKeeper(restarts);
   }
 
-  /** Checks whether the tasks of a spec mount a volume whose data stays on their node. */
-  public static boolean isKept(ServiceSpec spec) {
-    return DataPolicies.hasLocalData(spec);
+
+
+  /** Checks whether a change of a record can change the {@link Home} of a slot. */
+  static boolean mayChangeHomes(Change change) {
+    return change.latest() instanceof Volume || UnrecordedVolumes.concern(change) || LostRevisions.concern(change) || VolumeMarks.concern(change);
   }
 
-  /**
-   * Returns the node that has the volume data of a slot, or null if the slot has no data or that
-   * node was removed.
-   */
-  public static @Nullable NodeId home(State state, ServiceId service, SlotKey slot) {
-    return VolumeHomes.home(state, service, slot);
-  }
-
-  /**
-   * Returns the node on which the next task of a slot must run, because the slot's volume data is
-   * on that node. Returns null if the task is not tied to a node in this way. A slot is a replica
-   * position such as {@code db.1}.
-   */
-  public static @Nullable NodeId onlyHome(
-      State state, ServiceId service, ServiceSpec spec, SlotKey slot) {
-    return VolumeHomes.requiredHome(state, service, spec, slot);
-  }
-
-  /**
-   * Returns a message that explains why a task is bound to a node, such as {@code volume data of
-   * db.1 is on node w1}.
-   */
-  public static String text(State state, Task task, String hostname) {
-    return VolumeHomes.text(state, task, hostname);
-  }
 }

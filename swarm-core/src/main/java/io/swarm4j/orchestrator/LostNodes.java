@@ -19,7 +19,6 @@ import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.orchestrator.internal.LostTasks;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.volume.internal.VolumeHomes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -117,8 +116,7 @@ final class LostNodes {
     }
     Node node = tx.node(task.nodeId());
     return node == null
-        ? VolumeHomes.removedHome(tx, task).isEmpty()
-        : ((node.mustBeEmpty() || LostTasks.includes(tx, task, node))
+        || ((node.mustBeEmpty() || LostTasks.includes(tx, task, node))
             && !task.state().isBefore(TaskState.ASSIGNED)
             && !GuestServices.isGuest(tx.specOf(task)));
   }

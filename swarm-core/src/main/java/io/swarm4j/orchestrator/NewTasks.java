@@ -12,7 +12,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.volume.internal.FollowedData;
+import io.swarm4j.volume.internal.Home;
 import io.swarm4j.volume.internal.SingleWriters;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -110,14 +110,7 @@ final class NewTasks {
       @Nullable Takeover takeover,
       @Nullable NodeId wanted) {
     Service service = present.forSlot(slot);
-    NodeId home = LocalData.onlyHome(tx, service.id(), service.spec(), slot);
-    NodeId node = home == null ? wanted : home;
-    NodeId followed =
-        home == null ? null : FollowedData.node(tx, service.id(), service.spec(), slot);
-    if (followed != null && !followed.equals(home) && (wanted == null || wanted.equals(followed))) {
-      node =
-          wanted; // The scheduler binds the task to its home only if the followed node has no room.
-    }
+    NodeId node = wanted;
     if (node == null && iteration > 0) {
       node = CallRoute.of(tx, service, slot, iteration).choose(tx, service, Scheduling.of(control));
     }
@@ -141,6 +134,8 @@ final class NewTasks {
     if (service.spec().task().container().mounts().isEmpty()) {
       return tx.put(task);
     }
+    NodeId home = slot instanceof SlotKey.Numbered ? Home.of(tx, task).onlyNode() : null;
+    task = home == null ? task : task.withNodeId(home);
     if (FenceLabels.isSingleWriter(tx.specOf(task))) {
       SingleWriters.note(tx, task);
     }

@@ -10,9 +10,12 @@ import io.swarm4j.model.Takeover.Cause;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.orchestrator.internal.LostTasks;
+import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.DataPolicies;
 import io.swarm4j.volume.internal.LastSlots;
-import io.swarm4j.volume.internal.StopgapSlots;
+import io.swarm4j.volume.internal.VolumeClaims;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -21,7 +24,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  * must leave their node.
  *
  * <p>Slots are numbered from 1, and persist when their tasks are replaced. A new slot takes the
- * lowest free number, unless the service resumes its {@link LastSlots}. On scale-down, {@linkplain
- * StopgapSlots stopgaps} are removed first, then slots with a broken task, then slots whose task
+ * lowest free number, unless the service resumes its {@link LastSlots}. On scale-down, the slots with the youngest data of their own are removed first, then slots with a broken task, then slots whose task
  * has not started, and then slots on the nodes with the most tasks of the service.
  *
  * <p>A large change may not fit into one transaction, so this class keeps a plan of the remaining
@@ -145,7 +146,7 @@ final class ReplicatedServices {
       }
     }
     if (used.size() > replicas) {
-      List<UsedSlot> surplus = surplus(used, replicas, StopgapSlots.of(tx, service.id()));
+      List<UsedSlot> surplus = surplus(tx, service, used, replicas);
       surplus.forEach(slot -> plan.drops.add(new Drop(slot.occupant.slot(), "scaled down")));
       surplus.clear();
     }
@@ -159,7 +160,7 @@ final class ReplicatedServices {
             unused,
             used.isEmpty() ? LastSlots.toResume(tx, service) : List.of(),
             replicas);
-    StopgapSlots.creating(tx, service, plan.creations);
+    
     unused.forEach(slot -> plan.drops.add(new Drop(slot, "slot no longer in use")));
     return plan;
   }
@@ -224,7 +225,7 @@ final class ReplicatedServices {
   /**
    * Sorts {@code used} so that the slots to remove come last, and returns a view of those slots.
    */
-  private static List<UsedSlot> surplus(List<UsedSlot> used, int replicas, Set<Integer> stopgaps) {
+  private static List<UsedSlot> surplus(State state, Service service, List<UsedSlot> used, int replicas) {
     used.sort(
         Comparator.comparingInt((UsedSlot slot) -> health(slot.occupant))
             .thenComparingInt(slot -> slot.number));
@@ -237,7 +238,11 @@ final class ReplicatedServices {
         Comparator.comparingInt((UsedSlot slot) -> health(slot.occupant))
             // The sort is stable, so ties keep the slot order.
             .thenComparingInt(slot -> slot.copy));
-    used.sort(Comparator.comparing(slot -> stopgaps.contains(slot.number)));
+    if (DataPolicies.hasLocalData(service.spec())) {
+      // A replica that was added while an older one waited for its node must not outlast that one.
+      used.forEach(slot -> slot.dataSince = VolumeClaims.age(state, service, slot.occupant.slot()));
+      used.sort(Comparator.comparing(slot -> slot.dataSince));
+    }
     return used.subList(replicas, used.size());
   }
 
@@ -339,6 +344,7 @@ final class ReplicatedServices {
     private final Task occupant;
     private final boolean broken;
     private int copy;
+    private Instant dataSince = Instant.MAX;
 
     UsedSlot(int number, Task occupant, boolean broken) {
       this.number = number;

@@ -20,7 +20,7 @@ import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.volume.internal.DataPolicies;
-import io.swarm4j.volume.internal.FollowedData;
+import io.swarm4j.volume.internal.Home;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -509,15 +509,15 @@ final class Rollout {
 
   /** Checks whether a new task can be scheduled while the slot's old tasks are still running. */
   private boolean canStartBeside(Transaction tx, Service present, SlotKey slot, List<Task> old) {
-    NodeId homeId = LocalData.isKept(present.spec()) ? LocalData.home(tx, service, slot) : null;
-    Node home = homeId == null ? null : tx.node(homeId);
-    if (home != null
-        && DataPolicies.isExpectedBack(home, present.spec())
-        && restarts.placements().allows(present.spec(), home)) {
+    Home home = Home.of(tx, present, present.spec(), slot);
+    if (home.isUndecided()) {
       return false;
     }
-    NodeId followed = FollowedData.node(tx, service, present.spec(), slot);
-    Node withData = followed == null ? home : tx.node(followed);
+    NodeId preferred = home.kind() == Home.Kind.NEW ? null : home.preferred();
+    Node withData = preferred == null ? null : tx.node(preferred);
+    if (withData != null && DataPolicies.isExpectedBack(withData, present.spec()) && restarts.placements().allows(present.spec(), withData)) {
+      return false;
+    }
     if (withData != null
         && !hasRoom(tx, present, List.of(withData))
         && withData.id().equals(nodeWithRoomAfter(tx, present, old))) {
@@ -551,7 +551,7 @@ final class Rollout {
    */
   private @Nullable Task beginInPlace(Transaction tx, Service present, List<Task> serving) {
     NodeId own = nodeWithRoomAfter(tx, present, serving);
-    return own == null
+    return own == null || !Home.of(tx, present, present.spec(), serving.getFirst().slot()).admits(own)
         ? null
         : restarts.succeed(tx, present, serving, takeover(serving, UpdateOrder.STOP_FIRST), own);
   }

@@ -163,15 +163,14 @@ public final class Takeovers {
   void consider(Transaction tx, Task next) {
     addresses.consider(next);
     Takeover takeover = next.takeover();
-    if (takeover == null || !next.isDesiredAlive() || !isReady(next, takeover)) {
+    if (takeover == null || !next.isDesiredAlive() || !isReady(tx, next, takeover)) {
       return;
     }
     List<Task> earlier = predecessors(tx, next);
     if (earlier.isEmpty() || isHeldUp(tx, next, takeover) || delay(tx, next, takeover, earlier)) {
       return;
     }
-    if (!runsBeside(next, takeover)
-        && (takeover.isMove() || Dependencies.unmet(tx, next) != null)) {
+    if (!runsBeside(tx, next, takeover) && (takeover.isMove() || Dependencies.unmet(tx, next) != null)) {
       prepared.computeIfAbsent(next.serviceId(), any -> new LinkedHashSet<>()).add(next.id());
     } else {
       takeOver(tx, takeover, earlier);
@@ -185,7 +184,7 @@ public final class Takeovers {
   private static boolean isHeldUp(State state, Task next, Takeover takeover) {
     Service service = state.service(next.serviceId());
     return !takeover.isMove()
-        && !takeover.startsFirst()
+        && !(takeover.startsFirst() && !awaitsPredecessor(state, next))
         && service != null
         && ServiceWrites.isPaused(service);
   }
@@ -216,8 +215,8 @@ public final class Takeovers {
     }
   }
 
-  private boolean isReady(Task next, Takeover takeover) {
-    return runsBeside(next, takeover)
+  private boolean isReady(State state, Task next, Takeover takeover) {
+    return runsBeside(state, next, takeover)
         ? next.status().isServing()
         : next.state() == TaskState.READY && !starts.delays(next.id());
   }
@@ -227,8 +226,19 @@ public final class Takeovers {
    * happens with the update order start-first. It also happens if the replacement was started early
    * because the old task's node was lost.
    */
-  private static boolean runsBeside(Task next, Takeover takeover) {
-    return takeover.startsFirst() || next.desiredState() != TaskState.READY;
+  private static boolean runsBeside(State state, Task next, Takeover takeover) {
+    return (takeover.startsFirst() || next.desiredState() != TaskState.READY) && !awaitsPredecessor(state, next);
+  }
+
+  /**
+   * Checks whether the node of a task that is told to start reports that the task needs the data of
+   * the task that it replaces. The takeover then stops first, whatever its order is.
+   */
+  private static boolean awaitsPredecessor(State state, Task next) {
+    return next.state() == TaskState.READY
+        && next.desiredState() != TaskState.READY
+        && next.status().reason() instanceof Reason.AwaitingPredecessor(TaskId awaited)
+        && predecessors(state, next).stream().anyMatch(task -> task.id().equals(awaited));
   }
 
   /**
@@ -296,7 +306,7 @@ public final class Takeovers {
       if (next == null
           || takeover == null
           || !next.isDesiredAlive()
-          || !isReady(next, takeover)
+          || !isReady(tx, next, takeover)
           || isHeldUp(tx, next, takeover)
           || predecessors(tx, next).isEmpty()
           || delay(tx, next, takeover, predecessors(tx, next))) {
@@ -320,7 +330,8 @@ public final class Takeovers {
    * {@code awaited} describes that dependency. An empty string clears the message.
    */
   private static void recordWaitReason(Transaction tx, Task next, String awaited) {
-    if (next.status().reason() instanceof Reason.AwaitingPredecessor why
+    if (next.desiredState() == TaskState.READY
+        && next.status().reason() instanceof Reason.AwaitingPredecessor why
         && !next.status().err().equals(awaited)) {
       tx.put(next.withStatus(next.status().because(why, awaited)));
     }

@@ -16,7 +16,6 @@ import io.swarm4j.model.UpdatePolicy.FailureAction;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.UpdateStatus.State;
-import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.AbortedRelease;
 import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.ImageNodes;
@@ -25,6 +24,8 @@ import io.swarm4j.orchestrator.internal.FailedStarts;
 import io.swarm4j.orchestrator.internal.Placements;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.Home;
+import io.swarm4j.volume.internal.ServerClaims;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -126,7 +128,9 @@ public final class Updater implements Reconciler {
       } else if (change.latest() instanceof Service service) {
         room |= change.before() instanceof Service old && hasOtherRules(old, service);
         serviceChanged((Service) change.before(), service, change.after() == null);
-      } else if (change.before() instanceof Volume) {
+      } else if (!rollouts.isEmpty() && ServerClaims.in(change.after()) != null) {
+        claimChanged(tx, change);
+      } else if (LocalData.mayChangeHomes(change)) {
         // Rechecks the roll-outs that are waiting for a suitable node. A volume has changed or was
         // deleted, so a slot that had to stay on the volume's node may now be free to run
         // elsewhere.
@@ -225,6 +229,20 @@ public final class Updater implements Reconciler {
     }
   }
 
+  /** Checks a roll-out again if a node has found that its task shares a server's data, or may do so. */
+  private void claimChanged(Transaction tx, Change change) {
+    ServerClaims.Claim claim = Objects.requireNonNull(ServerClaims.in(change.after()));
+    Task task = tx.task(claim.task());
+    boolean adopted = change.before() == null && claim.granted();
+    if (task != null && rollouts.get(task.serviceId()) != null && (adopted || claim.rival() != null)) {
+      changedServices.add(task.serviceId());
+    }
+  }
+
+  private static boolean isSingle(Service service) {
+    return service.spec().mode() instanceof ServiceMode.Replicated(int replicas) && replicas < 2;
+  }
+
   private void drop(ServiceId id) {
     Rollout rollout = rollouts.get(id);
     if (rollout != null) {
@@ -245,7 +263,8 @@ public final class Updater implements Reconciler {
     boolean stopFirst =
         service.spec().isFenced() || StorageGate.hasSingleWriter(tx, service) || !noRoom.isEmpty();
     UpdateOrder order = stopFirst ? UpdateOrder.STOP_FIRST : policy.order();
-    if (running != null && status != null && running.isOf(service, rollback)) {
+    String sharing = isSingle(service) ? "" : ServerClaims.sharingReplicas(tx, service, false);
+    if (running != null && status != null && sharing.isEmpty() && running.isOf(service, rollback)) {
       running.follow(service, policy, order);
       return;
     }
@@ -266,6 +285,15 @@ public final class Updater implements Reconciler {
       if (unfinished) {
         complete(tx, RolloutLog.begun(service, tx.now(), rollback, why), rollback);
       }
+      return;
+    }
+    if (!sharing.isEmpty() && !dirty.isEmpty()) {
+      announce(tx, service, rollback, unfinished, "");
+      pause(
+          tx,
+          Objects.requireNonNull(tx.service(service.id())),
+          rollback ? State.ROLLBACK_PAUSED : State.PAUSED,
+          (rollback ? "rollback" : "update") + " paused, because a new task would wait for another replica: " + sharing);
       return;
     }
     String obstacle = obstacle(tx, service);
@@ -595,8 +623,13 @@ public final class Updater implements Reconciler {
       } else if (service != null) {
         List<SlotKey> full = slots.stream().filter(slot -> !isLeft(tx, service, slot)).toList();
         recordWaitReason(
-            tx, service, full.isEmpty() ? "" : "no node has room for " + names(tx, service, full));
+            tx, service, full.isEmpty() ? "" : obstacleOf(tx, service, full));
       }
+    }
+
+    private static String obstacleOf(Transaction tx, Service service, List<SlotKey> slots) {
+      Home home = Home.of(tx, service, service.spec(), slots.getFirst());
+      return home.isUndecided() ? home.text() : "no node has room for " + names(tx, service, slots);
     }
 
     /**

@@ -2,7 +2,8 @@ package io.swarm4j.sim;
 
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
-import io.swarm4j.agent.internal.LedgerRuntime;
+import io.swarm4j.agent.internal.RecordedVolumes;
+import io.swarm4j.agent.internal.RuntimeWithRecords;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.assembly.internal.ElectionNotice;
@@ -138,7 +139,7 @@ final class MachinePower {
         new AgentAssembly(
                 machine.id,
                 machine.address,
-                new LedgerRuntime(machine.disk.attachedTo(machine.runtime), machine.ledger),
+                new RuntimeWithRecords(machine.disk.attachedTo(machine.runtime), new RecordedVolumes()),
                 UnaryOperator.identity())
             .agent(
                 cluster.options().parts().agentLoop(machine.name, loop),

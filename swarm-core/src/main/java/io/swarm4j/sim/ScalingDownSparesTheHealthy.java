@@ -11,7 +11,7 @@ import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
-import io.swarm4j.volume.internal.StopgapSlots;
+import io.swarm4j.volume.internal.DataPolicies;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that scaling a service down never removes a ready task while a slot with a crashing task
- * is kept.
+ * is kept. The age of their data decides for slots with local volumes.
  */
 final class ScalingDownSparesTheHealthy implements Invariant {
 
@@ -38,8 +38,7 @@ final class ScalingDownSparesTheHealthy implements Invariant {
           && before.status().isReady()
           && after.desiredState() == TaskState.REMOVE
           && !isOfHeldRelease(commit, after)
-          && !(after.slot() instanceof SlotKey.Numbered slot
-              && StopgapSlots.of(commit.before(), after.serviceId()).contains(slot.number()))) {
+          && !DataPolicies.hasLocalData(commit.before().specOf(before))) {
         ended.putIfAbsent(after.serviceId(), after);
       }
     }

@@ -6,18 +6,23 @@ import io.swarm4j.agent.Container.ProbeResult;
 import io.swarm4j.agent.Container.Usage;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
+import io.swarm4j.agent.ImageNames;
 import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.LogSink;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.agent.Volumes;
+import io.swarm4j.agent.internal.DataUse;
+import io.swarm4j.agent.internal.EngineVolumeNames;
 import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.agent.internal.VolumeUser;
+import io.swarm4j.agent.internal.VolumeUser.Location;
+import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Mount;
-import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
@@ -25,6 +30,7 @@ import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.Callbacks;
+import io.swarm4j.volume.internal.SharedStorage;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -239,14 +245,21 @@ class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser {
             .withLocalVolumes(localVolumes()));
   }
 
-  /** Treats each volume of a single writer as local, unless it has a plugin or options. */
+  /** Returns the targets of the local volumes, if the machine has a disk or the task is a single writer. */
   private @Nullable List<String> localVolumes() {
-    return FenceLabels.isSingleWriter(context.service())
-        ? context.service().task().container().mounts().stream()
-            .filter(mount -> mount.isLocalData() && mount.driverOptions().isEmpty())
+    List<Mount> mounts = context.service().task().container().mounts();
+    boolean single = FenceLabels.isSingleWriter(context.service());
+    return single || (runtime.disk() != null && mounts.stream().anyMatch(Mount::isLocalData))
+        ? mounts.stream()
+            .filter(mount -> mount.isLocalData() && (single ? mount.driverOptions().isEmpty() : !isShared(mount)))
             .map(Mount::target)
             .toList()
         : null;
+  }
+
+  /** Treats the volumes of plugins and of network file systems as shared, and all folders as local. */
+  private static boolean isShared(Mount mount) {
+    return mount.type() == Mount.MountType.VOLUME && (!mount.isLocalData() || SharedStorage.isNetworkVolume(mount));
   }
 
   /**
@@ -478,7 +491,24 @@ class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser {
   }
 
   @Override
-  public CompletionStage<Boolean> isLocal(String volume, List<NodeId> homes) {
-    return CompletableFuture.completedFuture(runtime.hasDisk());
+  public CompletionStage<Location> locate(String source) {
+    SimulatedDisk disk = runtime.disk();
+    boolean exists =
+        disk == null || EngineVolumeNames.isFolder(source) || disk.volumes.containsKey(new Volumes.Held(context.scope(), source));
+    return CompletableFuture.completedFuture(exists ? Location.LOCAL : Location.ABSENT);
+  }
+
+  /** Describes the task's data. The repository of the image stands for the image's own command. */
+  @Override
+  public CompletionStage<DataUse> dataUse() {
+    ContainerSpec spec = context.service().task().container();
+    return CompletableFuture.completedFuture(
+        spec.mounts().isEmpty()
+            ? DataUse.NONE
+            : DataUse.of(
+                context.service(),
+                DataUse.program(spec.command(), spec.args(), List.of(ImageNames.repository(spec.image()))),
+                behaviour.volumes(),
+                SimulatedContainer::isShared));
   }
 }

@@ -4,8 +4,8 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.Volumes.Held;
 import io.swarm4j.agent.internal.ForwardingRuntime;
-import io.swarm4j.model.Mount;
 import io.swarm4j.model.ScopeId;
+import io.swarm4j.volume.internal.SharedStorage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedDisk {
   final Map<Held, Set<Integer>> volumes = new LinkedHashMap<>();
 
-  /** The paths that the machine's images declare as volumes, by the references of the images. */
-  final Map<String, List<String>> imageVolumes = new LinkedHashMap<>();
 
   /** Creates the volumes of a task that do not exist yet, as an engine does. */
   void provide(TaskContext task) {
@@ -33,7 +31,7 @@ final class SimulatedDisk {
 
   static List<Held> mountedBy(TaskContext task) {
     return task.service().task().container().mounts().stream()
-        .filter(Mount::isLocalData)
+        .filter(mount -> mount.isLocalData() && !SharedStorage.isNetworkVolume(mount))
         .map(mount -> new Held(task.scope(), String.valueOf(mount.source())))
         .toList();
   }

@@ -4,6 +4,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.HealthCheck;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param unhealthyAfter how long after the start a task's health probes begin to fail, or null if
  *     they never do
  * @param health the health check that the image defines, or null for none
+ * @param volumes the paths that the image declares as a {@code VOLUME}, as the image of a database does
  */
 @RecordBuilder
 public record SimulatedImage(
@@ -33,7 +35,8 @@ public record SimulatedImage(
     @Nullable Duration stopDelay,
     boolean ignoresStop,
     @Nullable Duration unhealthyAfter,
-    @Nullable HealthCheck health)
+    @Nullable HealthCheck health,
+    List<String> volumes)
     implements SimulatedImageBuilder.With {
 
   /**
@@ -67,6 +70,7 @@ public record SimulatedImage(
   public static final String MEMORY = "SIMULATED_MEMORY";
 
   public SimulatedImage {
+    volumes = volumes == null ? List.of() : List.copyOf(volumes);
     Check.of("SimulatedImage")
         .duration(prepareDelay, "prepareDelay")
         .duration(startDelay, "startDelay")

@@ -1,7 +1,6 @@
 package io.swarm4j.sim;
 
 import io.swarm4j.agent.Agent;
-import io.swarm4j.agent.internal.VolumeLedger;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.dispatcher.Manager;
@@ -25,7 +24,6 @@ final class SimulatedMachine {
   final String address;
   final Loop hardware;
   final SimulatedDisk disk = new SimulatedDisk();
-  final VolumeLedger ledger = new VolumeLedger();
   SimulatedRuntime runtime;
 
   /** The name under which the machine's next process registers, or null if it was never renamed. */

@@ -5,14 +5,10 @@ import io.swarm4j.agent.ImageNames;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
-import io.swarm4j.agent.internal.ImageVolumes;
-import io.swarm4j.model.ContainerSpec;
-import io.swarm4j.model.Mount;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.time.Chance;
@@ -109,7 +105,7 @@ public final class SimulatedRuntime implements Runtime {
     SimulatedContainer container =
         FenceLabels.isSingleWriter(task.service())
             ? new SimulatedWriter(this, task, behaviour)
-            : newContainer(task, behaviour);
+            : new SimulatedContainer(this, task, behaviour);
     containers.put(container.task(), container);
     return container;
   }
@@ -329,28 +325,10 @@ public final class SimulatedRuntime implements Runtime {
     disk = newDisk;
   }
 
-  boolean hasDisk() {
-    return disk != null;
+  @Nullable SimulatedDisk disk() {
+    return disk;
   }
 
-  /**
-   * Creates a container that reports the volumes which its image declares on this machine's disk.
-   */
-  private SimulatedContainer newContainer(TaskContext task, SimulatedImage behaviour) {
-    ContainerSpec spec = task.service().task().container();
-    List<String> declared = disk == null ? null : disk.imageVolumes.get(spec.image());
-    if (declared == null) {
-      return new SimulatedContainer(this, task, behaviour);
-    }
-    List<String> paths =
-        ImageVolumes.below(declared, spec.mounts().stream().map(Mount::target).toList());
-    return new SimulatedContainer(this, task, behaviour) {
-      @Override
-      public CompletionStage<ContainerStatus> start() {
-        return super.start().thenApply(status -> status.withImageVolumes(paths));
-      }
-    };
-  }
 
   void provideVolumes(TaskContext task) {
     if (disk != null) {

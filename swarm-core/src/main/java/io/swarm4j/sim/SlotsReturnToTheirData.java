@@ -5,7 +5,6 @@ import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
@@ -13,7 +12,6 @@ import io.swarm4j.model.Volume;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
-import io.swarm4j.store.internal.VolumeIndex;
 import io.swarm4j.volume.internal.DataPolicies;
 import io.swarm4j.volume.internal.SharedStorage;
 import io.swarm4j.volume.internal.VolumeCopies;
@@ -32,15 +30,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This invariant keeps its own record of where tasks ran. It reads the swarm's volume objects
  * only to learn when a user has made the swarm forget a volume's location, or has accepted another
- * copy. Read-only mounts are left out, because they follow the volume's writer. So do the mounts of
- * a job, if another service uses the volume.
+ * copy. 
  */
 final class SlotsReturnToTheirData implements Invariant {
   /**
    * Only tasks with a slot number below this limit are checked. The swarm does not track the
    * volumes of a job's tasks with higher slot numbers.
    */
-  private static final int MAX_SLOTS = 1_000;
+  private static final int MAX_SLOTS = 100;
 
   /**
    * The nodes that may hold the data of each volume of a slot. Whenever the slot has only one task
@@ -84,7 +81,7 @@ final class SlotsReturnToTheirData implements Invariant {
   private static boolean isChosen(Commit commit, Volume volume) {
     CopyFacts before = VolumeCopies.of(commit.before(), volume);
     CopyFacts after = VolumeCopies.of(commit.after(), volume);
-    return after.accepted() != before.accepted() || after.recovered() != before.recovered();
+    return after.accepted() != before.accepted() ;
   }
 
   private static boolean isOf(Data data, Volume.Claim claim) {
@@ -152,24 +149,17 @@ final class SlotsReturnToTheirData implements Invariant {
       return List.of();
     }
     return state.specOf(task).task().container().mounts().stream()
-        .filter(mount -> mount.isLocalData() && !mount.readOnly())
+        .filter(mount -> mount.isLocalData())
         .filter(mount ->
             SharedStorage.isDeclared(state.specOf(task), mount)
                 ? mount.driverOptions().isEmpty()
                 : !SharedStorage.isNetworkVolume(mount))
         .map(mount -> String.valueOf(mount.source()).replace("{{.Task.Slot}}", slot.toString()))
-        .filter(volume -> !volume.contains("{{") && !isFollowedByJob(state, task, volume))
+        .filter(volume -> !volume.contains("{{") )
         .map(volume -> new Data(task.scope(), state.specOf(task).name(), slot, volume))
         .toList();
   }
 
-  private static boolean isFollowedByJob(State state, Task task, String volume) {
-    ServiceSpec spec = state.specOf(task);
-    return spec.mode().isJob()
-        && VolumeIndex.named(state, task.scope(), volume).stream()
-            .flatMap(copy -> copy.claims().stream())
-            .anyMatch(claim -> !claim.service().equalsIgnoreCase(spec.name()));
-  }
 
   /**
    * Does nothing. This invariant depends on the nodes on which a replica's earlier tasks ran, and a

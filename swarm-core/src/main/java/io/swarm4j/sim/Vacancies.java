@@ -12,10 +12,11 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskSpec;
-import io.swarm4j.orchestrator.LocalData;
 import io.swarm4j.orchestrator.NodeLoad;
 import io.swarm4j.orchestrator.Takeovers;
 import io.swarm4j.store.State;
+import io.swarm4j.volume.internal.DataPolicies;
+import io.swarm4j.volume.internal.Home;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -46,7 +47,7 @@ record Vacancies(State state, Service service) {
     // If the task keeps data in a node-local volume, this ignores the node that the task is
     // assigned to. The service's policy for local data decides which nodes such a task may use.
     boolean byData =
-        LocalData.isKept(state.specOf(task)) && Takeovers.predecessors(state, task).isEmpty();
+        DataPolicies.hasLocalData(state.specOf(task)) && Takeovers.predecessors(state, task).isEmpty();
     SlotKey slot = bound == null || byData ? task.slot() : new SlotKey.OnNode(bound);
     return exist(slot, state.specOf(task), Set.of());
   }
@@ -86,9 +87,7 @@ record Vacancies(State state, Service service) {
     if (slot instanceof SlotKey.OnNode on) {
       return on.node().equals(node);
     }
-    NodeId home =
-        LocalData.onlyHome(state, service.id(), spec.withLabels(service.spec().labels()), slot);
-    return home == null || home.equals(node);
+    return Home.of(state, service, spec, slot).admits(node);
   }
 
   /**

@@ -6,6 +6,8 @@ import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.RecordId;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Volume;
@@ -151,7 +153,10 @@ final class ObjectTables {
     }
     var newTables = tables.clone();
     Cluster newCluster = cluster;
-    VolumeTable newVolumes = volumes;
+    VolumeTable newVolumes =
+        change.id() instanceof ServiceId id
+            ? volumes.after(id, (Service) table(kind).get(id), (Service) after)
+            : volumes;
     switch (kind) {
       // Changes nothing here, because these kinds have separate tables with extra indexes.
       case TASK, SCOPE, RECORD -> {}

@@ -1,5 +1,6 @@
 package io.swarm4j.store;
 
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.internal.ReadSet;
@@ -46,5 +47,10 @@ final class ReadSetAccess implements ReadSet.Access {
   public List<Volume> volumesOf(State state, String service) {
     StateReader reader = (StateReader) state;
     return reader.volumes(new VolumeTable.OfService(reader.rule().scope(), service));
+  }
+
+  @Override
+  public List<ServiceId> mounting(State state, String name) {
+    return ((StateReader) state).mounting(name);
   }
 }

@@ -236,6 +236,11 @@ abstract class StateReader implements State {
     return volumes(new VolumeTable.OfSlot(rule().scope(), source, slot));
   }
 
+  final List<ServiceId> mounting(String name) {
+    noteAll(StoredKind.SERVICE);
+    return objectTables().volumes().mounting(new VolumeTable.Named(rule().scope(), name));
+  }
+
   final List<Volume> volumes(VolumeTable.Key key) {
     noteAll(StoredKind.VOLUME);
     return objectTables().volumes().find(key);

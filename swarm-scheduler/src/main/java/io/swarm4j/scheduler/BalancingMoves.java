@@ -14,6 +14,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.store.State;
+import io.swarm4j.volume.internal.VolumeFindings;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -72,7 +73,7 @@ public final class BalancingMoves {
     model.load(state);
     BalancingMoves balance = new BalancingMoves(model, state, now);
     state.services().stream()
-        .filter(BalancingMoves::isMovable)
+        .filter(service -> isMovable(state, service))
         .sorted(Comparator.comparing(Service::name))
         .forEach(service -> balance.even(service, settled));
     return balance.moves;
@@ -91,12 +92,13 @@ public final class BalancingMoves {
             || status.state() == UpdateStatus.State.ROLLBACK_STARTED);
   }
 
-  private static boolean isMovable(Service service) {
+  private static boolean isMovable(State state, Service service) {
     return !service.isRemoved()
         && service.spec().mode() instanceof ServiceMode.Replicated replicated
         && mayMove(service.spec(), replicated.replicas())
         && !isRollingOut(service)
-        && service.spec().task().container().mounts().stream().noneMatch(Mount::isLocalData);
+        && service.spec().task().container().mounts().stream().noneMatch(Mount::isLocalData)
+        && VolumeFindings.ties(state, service).isEmpty();
   }
 
   /**

@@ -3,6 +3,7 @@ package io.swarm4j.scheduler;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.CrashNotice;
@@ -12,31 +13,37 @@ import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.volume.internal.DataPolicies;
-import io.swarm4j.volume.internal.VolumeHomes;
+import io.swarm4j.volume.internal.Home;
+import io.swarm4j.volume.internal.VolumeCatalog;
 import io.swarm4j.volume.internal.VolumeNeighbors;
-import io.swarm4j.volume.internal.VolumeRecovery;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a task pending while the node with its volume data, its home, is {@linkplain
- * DataPolicies#isExpectedBack expected back}. The task is not bound to its home, so it can still go
- * to another node if the home does not return. A task without a home waits here while {@linkplain
+ * Keeps a task pending while its {@link Home} leaves it no node, unless the home is a single node to
+ * which the task can be pinned. A task also waits here while the last node of its cache is
+ * {@linkplain DataPolicies#isExpectedBack expected back}, and while {@linkplain
  * VolumeNeighbors#awaitsStack its stack is being deployed}.
  *
- * <p>The wait is recorded in the task's status, which takes the task out of the scheduler's model
- * and lets a new leader find it. This class is confined to the leader's loop.
+ * <p>The wait is recorded in the task's status, which takes the task out of the scheduler's model and
+ * lets a new leader find it. This class is confined to the leader's loop.
  */
 final class HomeGate {
+  private static final String STACK = "waiting for the other services of the stack, to keep their volumes together";
+
   private final Eligibility eligibility;
+  private final ClusterModel model;
   private final Set<TaskId> waiting = new LinkedHashSet<>();
   private boolean hasDelayed;
 
-  HomeGate(PlacementOptions options, State state) {
+  HomeGate(PlacementOptions options, ClusterModel model, State state) {
     this.eligibility = new Eligibility(options.filters());
+    this.model = model;
     state.services().stream()
         .filter(DataPolicies::hasLocalDataInAnySpec)
         .flatMap(service -> state.tasksOf(service.id()).stream())
@@ -44,25 +51,42 @@ final class HomeGate {
         .forEach(task -> waiting.add(task.id()));
   }
 
-  /**
-   * Checks whether a task may be placed now. If not, records the reason in the task's status.
-   *
-   * @param follows whether the task can join the copy that it follows, and so needs no home
-   */
-  boolean admits(Task task, boolean follows, Transaction tx) {
-    String delay = delay(task, tx);
-    if (delay != null) {
-      explain(task, delay, tx);
+  /** Checks whether a task may be placed now. If not, pins the task or records why it waits. */
+  boolean admits(Task task, Home home, Transaction tx) {
+    NodeId only = home.onlyNode();
+    String obstacle = obstacle(task, home, tx);
+    if (only != null) {
+      tx.put(task.withNodeId(only));
+    } else if (obstacle != null) {
+      explain(task, obstacle, tx);
       waiting.add(task.id());
-      return false;
     }
-    Node home = follows ? null : home(task, tx);
-    if (home == null || !DataPolicies.isExpectedBack(home, tx.specOf(task))) {
-      return true;
-    }
-    explain(task, home, tx);
-    waiting.add(task.id());
-    return false;
+    return only == null && obstacle == null;
+  }
+
+  /**
+   * Returns the index of the preferred node if it can take a task, or else that of the permitted node
+   * with the fewest tasks. Returns -1 if there is none, or if the task may go to any other node.
+   */
+  int choose(TaskGroup group, Home home) {
+    model.rulesFor(group);
+    NodeId preferred = home.preferred();
+    return Stream.ofNullable(preferred)
+        .filter(home::admits)
+        .map(model.nodes::slotOf)
+        .filter(slot -> fits(group, slot))
+        .findFirst()
+        .or(() ->
+            Stream.ofNullable(home.nodes())
+                .flatMap(List::stream)
+                .map(model.nodes::slotOf)
+                .filter(slot -> fits(group, slot))
+                .min(Comparator.comparingInt(slot -> model.nodes.tasks[slot])))
+        .orElse(-1);
+  }
+
+  private boolean fits(TaskGroup group, int slot) {
+    return slot >= 0 && model.checks.firstRefusal(group, slot) == Checks.PASS;
   }
 
   /** Returns the tasks whose wait is over to the scheduler. Returns false if work remains. */
@@ -77,12 +101,11 @@ final class HomeGate {
         i.remove();
         continue;
       }
-      Node home = home(task, tx);
-      if (home != null
-          && (DataPolicies.isExpectedBack(home, tx.specOf(task)) || isCatchingUp(home, tx))) {
-        explain(task, home, tx);
-      } else if (delay(task, tx) != null) {
-        hasDelayed = true;
+      Home home = Home.of(tx, task);
+      String obstacle = obstacle(task, home, tx);
+      if (obstacle != null) {
+        explain(task, obstacle, tx);
+        hasDelayed |= home.kind() == Home.Kind.NEW && VolumeNeighbors.awaitsStack(tx, task);
       } else {
         tx.put(task.withStatus(task.status().because(Reason.InProgress.of(task.state()), "")));
         i.remove();
@@ -91,28 +114,30 @@ final class HomeGate {
     return true;
   }
 
-  /**
-   * Checks whether {@link #release} has left a task whose wait ends without any change of the
-   * state.
-   */
+  /** Checks whether {@link #release} has left a task whose wait ends without any change of the state. */
   boolean needsPolling() {
     return hasDelayed;
   }
 
-  /** Describes why the right node for a task's data is not known yet, or returns null if it is. */
-  private static @Nullable String delay(Task task, Transaction tx) {
-    if (VolumeRecovery.awaitsNewerCopy(tx, task)) {
-      return "the swarm was restored, and a node that has yet to register may have a newer copy of the task's volume";
+  /** Describes why a task must wait here, or returns null if it need not. */
+  private @Nullable String obstacle(Task task, Home home, Transaction tx) {
+    if (home.onlyNode() != null) {
+      return null;
+    } else if (home.kind() == Home.Kind.NEW && VolumeNeighbors.awaitsStack(tx, task)) {
+      return STACK;
     }
-    return VolumeNeighbors.awaitsStack(tx, task)
-        ? "waiting for the other services of the stack, to keep their volumes together"
-        : null;
-  }
-
-  private @Nullable Node home(Task task, State state) {
-    NodeId id = VolumeHomes.expected(state, task);
-    Node home = id == null ? null : state.node(id);
-    return home != null && eligibility.allows(state.specOf(task), home) ? home : null;
+    ServiceSpec spec = tx.specOf(task);
+    NodeId preferred = home.kind() == Home.Kind.NEW ? null : home.preferred();
+    Node last = preferred == null ? null : tx.node(preferred);
+    if (last != null
+        && eligibility.allows(spec, last)
+        && (DataPolicies.isExpectedBack(last, spec) || (TaskWaits.isWaitingForHome(task) && isCatchingUp(last, tx)))) {
+      return "volume " + String.join(", ", VolumeCatalog.names(tx, task)) + " of " + tx.nameOf(task) + " is on node " + last.hostname() + ", which " + activity(last);
+    } else if (home.nodes() == null) {
+      return null;
+    }
+    TaskGroup group = home.isUndecided() ? null : model.groupOf(task, tx);
+    return group == null || choose(group, home) < 0 ? home.text() : null;
   }
 
   /**
@@ -122,19 +147,13 @@ final class HomeGate {
   private static boolean isCatchingUp(Node home, State state) {
     return home.isSchedulable()
         && state.tasksOn(home.id()).stream()
-            .filter(
-                task -> task.holdsNode() && !task.isDesiredAlive() && !task.status().isStopping())
+            .filter(task -> task.holdsNode() && !task.isDesiredAlive() && !task.status().isStopping())
             .anyMatch(task -> DataPolicies.hasLocalData(state.specOf(task)));
-  }
-
-  private static void explain(Task task, Node home, Transaction tx) {
-    explain(task, VolumeHomes.text(tx, task, home.hostname()) + ", which " + activity(home), tx);
   }
 
   private static void explain(Task task, String text, Transaction tx) {
     if (!TaskWaits.isWaitingForHome(task) || !text.equals(task.status().err())) {
-      Reason reason =
-          new Reason.NoSuitableNode(List.of(new Reason.FilterVerdict(TaskWaits.HOME, 1, text)));
+      Reason reason = new Reason.NoSuitableNode(List.of(new Reason.FilterVerdict(TaskWaits.HOME, 1, text)));
       tx.put(task.withStatus(task.status().because(reason, text)));
     }
   }
@@ -145,8 +164,6 @@ final class HomeGate {
     } else if (CrashNotice.isAwaited(home)) {
       return "has lost its connection";
     }
-    return home.isSchedulable()
-        ? "is stopping earlier tasks"
-        : "has not reported to the new leader yet";
+    return home.isSchedulable() ? "is stopping earlier tasks" : "has not reported to the new leader yet";
   }
 }

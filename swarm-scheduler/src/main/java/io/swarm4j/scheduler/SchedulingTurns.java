@@ -1,7 +1,6 @@
 package io.swarm4j.scheduler;
 
 import io.swarm4j.model.GenericResource;
-import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.SlotKey;
@@ -15,10 +14,8 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Timer;
-import io.swarm4j.volume.internal.FollowedData;
+import io.swarm4j.volume.internal.Home;
 import io.swarm4j.volume.internal.VolumeClaims;
-import io.swarm4j.volume.internal.VolumeHomes;
-import io.swarm4j.volume.internal.VolumeNeighbors;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -57,7 +54,7 @@ final class SchedulingTurns {
     this.model = PlacementEngine.newModel(state, options, backlog);
     this.reservations = new PreemptionReservation(model);
     this.quotas = new QuotaGate(options, state);
-    this.homes = new HomeGate(options, state);
+    this.homes = new HomeGate(options, model, state);
     backlog.attach(model);
     model.load(state);
   }
@@ -145,24 +142,15 @@ final class SchedulingTurns {
       assign(group, task, node, model.settle(group, slot, id), CONFIRMED, tx);
     } else {
       Reason.NoSuitableNode reason = model.checks.refusalOf(check);
-      String removed = group.keepsData ? VolumeHomes.removedHome(tx, task) : "";
-      String why =
-          removed.isEmpty() ? refusal(group, task, node, tx) + Refusals.bareText(reason) : removed;
-      explain(task, why, reason, tx);
+      explain(task, refusal(group, task, Refusals.bareText(reason), tx), reason, tx);
       backlog.refused(task, node, group);
     }
   }
 
-  /**
-   * Returns the beginning of the error message for a task that cannot be placed, which says that
-   * the task's volume data is on the given node. Returns an empty string if the task keeps no data
-   * on a node.
-   */
-  private static String refusal(TaskGroup group, Task task, NodeId node, Transaction tx) {
-    Node home = tx.node(node);
-    return group.keepsData && task.slot() instanceof SlotKey.Numbered && home != null
-        ? VolumeHomes.text(tx, task, home.hostname()) + ": "
-        : "";
+  /** Returns why a task's node refuses it, with the volume that ties the task there and the remedy. */
+  private static String refusal(TaskGroup group, Task task, String why, Transaction tx) {
+    Home home = group.keepsData && task.slot() instanceof SlotKey.Numbered ? Home.of(tx, task) : Home.ANYWHERE;
+    return home.onlyNode() == null ? why : home.reason() + ": " + why + "; " + home.remedy();
   }
 
   private void place(WaitingTasks waiting, Transaction tx) {
@@ -193,18 +181,16 @@ final class SchedulingTurns {
         at = 0;
       }
       Task task = tasks[at];
-      NodeId followed = task != null && group.keepsData ? followedNode(group, task, tx) : null;
-      if (task == null
-          || (group.keepsData
-              && ((followed == null && bindsToHome(task, tx))
-                  || !homes.admits(task, followed != null, tx)))
+      Home home = task != null && group.keepsData ? Home.of(tx, task) : Home.ANYWHERE;
+      if (task == null || (group.keepsData && !homes.admits(task, home, tx))
           || !quotas.admits(task, tx)) {
         waiting.skip();
         at++;
         continue;
       }
-      int slot = group.keepsData ? takeHome(group, task, followed, tx) : -1;
+      int slot = group.keepsData ? homes.choose(group, home) : -1;
       if (slot >= 0) {
+        model.take(group, slot);
         // The task was placed on the node that has its data, without the selector. The selector's
         // ranking of the nodes is now stale, so discard the selector.
         selector = null;
@@ -223,49 +209,8 @@ final class SchedulingTurns {
     backlog.served();
   }
 
-  /**
-   * Returns the node of the task's {@link FollowedData} if it can take the task now, or else null.
-   */
-  private @Nullable NodeId followedNode(TaskGroup group, Task task, Transaction tx) {
-    NodeId node = FollowedData.node(tx, task);
-    int slot = node == null ? -1 : model.nodes.slotOf(node);
-    if (slot < 0) {
-      return null;
-    }
-    model.rulesFor(group);
-    return model.checks.firstRefusal(group, slot) == Checks.PASS ? node : null;
-  }
 
-  /**
-   * Assigns a task to the node that has its volume data, if the task may run only there. Returns
-   * whether the task was assigned. Such a task can still be unassigned at this point if the node of
-   * its volume was chosen only earlier in the same transaction.
-   */
-  private static boolean bindsToHome(Task task, Transaction tx) {
-    NodeId home = VolumeHomes.requiredHome(tx, task);
-    if (home != null) {
-      tx.put(task.withNodeId(home));
-    }
-    return home != null;
-  }
 
-  /**
-   * Reserves a task's resources on the node that stores the task's volume data, or else on a node
-   * that suits its {@link VolumeNeighbors}. Returns the index of that node in the {@link
-   * NodeTable}. Returns -1 if there is no such node, or if a scheduler filter rejects it.
-   */
-  private int takeHome(TaskGroup group, Task task, @Nullable NodeId followed, Transaction tx) {
-    NodeId home = followed == null ? VolumeHomes.preferred(tx, task) : followed;
-    model.rulesFor(group);
-    for (NodeId node : home == null ? VolumeNeighbors.nodesFor(tx, task) : List.of(home)) {
-      int slot = model.nodes.slotOf(node);
-      if (slot >= 0 && model.checks.firstRefusal(group, slot) == Checks.PASS) {
-        model.take(group, slot);
-        return slot;
-      }
-    }
-    return -1;
-  }
 
   private NodeSelector fill(WaitingTasks waiting, Instant now) {
     return waiting.isAssessed() && model.rulesFor(waiting.group) == null
@@ -309,8 +254,8 @@ final class SchedulingTurns {
                 task.generation(),
                 task.takeover()));
     quotas.placed(placed, tx);
-    if (group.keepsData) {
-      VolumeClaims.assigned(tx, placed);
+    if (group.keepsData && Home.of(tx, placed).admits(node)) {
+      VolumeClaims.bind(tx, placed); // The tasks that are placed next must find the records.
     }
   }
 

@@ -6,7 +6,7 @@ import io.swarm4j.model.Mount.MountType;
 import io.swarm4j.model.Placement.SpreadPreference;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.orchestrator.LocalData;
+import io.swarm4j.volume.internal.DataPolicies;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +45,7 @@ final class TaskGroup {
   final List<SpreadPreference> preferences;
 
   /**
-   * Whether the tasks mount node-local volumes, so that a replacement should run on the node that
-   * has the data.
+   * Whether the tasks mount local volumes or bind folders, which can tie them to a node.
    */
   final boolean keepsData;
 
@@ -149,7 +148,7 @@ final class TaskGroup {
             .distinct()
             .limit(MAX_PREFERENCES)
             .toList();
-    this.keepsData = LocalData.isKept(spec);
+    this.keepsData = DataPolicies.hasLocalData(spec);
     this.filters = filters;
     this.needs = needs;
     this.nature = sets.nature(this);

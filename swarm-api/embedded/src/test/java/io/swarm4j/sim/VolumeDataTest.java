@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.agent.Volumes.Held;
-import io.swarm4j.agent.internal.VolumeLedger;
+import io.swarm4j.agent.internal.RecordedVolumes;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
@@ -421,7 +421,7 @@ class VolumeDataTest extends VolumeFixture {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aWorkerKnowsWhichVolumesAreClaimed(boolean required) {
-    VolumeLedger ledger = cluster.machine("w1").ledger;
+    RecordedVolumes ledger = cluster.machine("w1").ledger;
     createOn("w1", required ? DB : preferring(DB));
     scale(0);
     assertThat(ledger.protects(data)).isTrue();
@@ -440,7 +440,7 @@ class VolumeDataTest extends VolumeFixture {
 
   @Test
   void aWorkersManifestFollowsEachChangeWithinOneSession() {
-    VolumeLedger ledger = cluster.machine("w1").ledger;
+    RecordedVolumes ledger = cluster.machine("w1").ledger;
     ServiceSpec numbered =
         preferring(ServiceSpec.of("web", "web").withVolume("up-{{.Task.Slot}}", "/up"));
     Held uploads = new Held(data.scope(), "up-1");

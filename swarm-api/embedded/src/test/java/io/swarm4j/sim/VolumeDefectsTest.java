@@ -78,7 +78,7 @@ class VolumeDefectsTest extends DefectsContract {
                   ""),
           named("a node does not know its claimed volumes (169337154)", 1)
               .edit(
-                  "agent.internal.VolumeLedger", "? entry != null && entry.claimed()", "? false"));
+                  "agent.internal.RecordedVolumes", "? entry != null && entry.claimed()", "? false"));
 
   private static final List<PlantedDefect> IN_RESTORES =
       List.of(

@@ -27,7 +27,6 @@ import io.swarm4j.node.internal.Rehearsal;
 import io.swarm4j.node.internal.config.AddressSelection;
 import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.node.internal.config.NodeSettings;
-import io.swarm4j.node.internal.config.StoredLedgers;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.time.Time;
@@ -103,7 +102,7 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   SwarmNode(NodeSettings settings, NodeDirectory directory, List<String> seeds) {
-    StoredLedgers.register(this, settings.directory());
+    
     this.configuredSettings = settings;
     this.directory = directory;
     this.operations = new NodeOperations(settings, directory, seeds);

@@ -1,31 +1,25 @@
 package io.swarm4j.agent.internal;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.model.Volume.Claim;
 import io.swarm4j.store.internal.LostRevisions;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the swarm knows about one node's copy of a volume, beyond its {@link
  * io.swarm4j.model.Volume}.
+ * <p>Nodes of 0.12.0 read and write this record too. Only they use {@code recovered}, {@code
+ * writtenAfter} and {@code startedWithout}, and only they set {@code doubts}.
  *
- * @param since the revision from which the copy counts as data, or 0 if an earlier version recorded
- *     it
+ * @param since the revision from which the copy counts as data, or 0 if that is unknown
  * @param born when the data was first recorded on any node
  * @param users how services use or have used the copy, by their names in lower case
  * @param labels the labels of the mount that created the volume
  * @param accepted the revision at which a user last accepted the copy, or 0
- * @param recovered the lost revision as of which the node has reported the copy after a restore, or
- *     0
- * @param writtenAfter the ranges of revisions that were lost when a task last wrote to the copy
  * @param doubts the slot numbers whose data in this copy may not be current
- * @param startedWithout the tasks that have started on this copy although it lacked their data
  * @param presence what the node has last reported
  */
 @RecordBuilder
@@ -55,11 +49,11 @@ public record CopyFacts(
 
   /** The state of a copy on its node. */
   public enum Presence {
-    /** The runtime has never listed the volume. */
+    /** The volume is not known to have been created. */
     UNSEEN,
     PRESENT,
     MISSING,
-    /** The volume was missing, and a task that only prefers its data has created it again. */
+    /** The volume was missing, and a node of 0.12.0 has created it again. */
     REPLACED
   }
 
@@ -68,50 +62,15 @@ public record CopyFacts(
         since, born, Map.of(), Map.of(), 0, 0, List.of(), Map.of(), List.of(), Presence.UNSEEN);
   }
 
-  /**
-   * Returns how the service of a claim uses the copy, or null if only an earlier version saw that.
-   */
-  public @Nullable Use useBy(Claim claim) {
-    return users.get(claim.service().toLowerCase(Locale.ROOT));
-  }
 
-  /** Checks whether the slot of a claim may have written to the copy. */
-  public boolean isWriter(Claim claim) {
-    Use use = useBy(claim);
-    return use == null || use.writes();
-  }
 
-  /** Checks whether every known use of a copy with these claims has been read-only. */
-  public boolean isOnlyRead(List<Claim> claims) {
-    return !claims.isEmpty()
-        && claims.stream().noneMatch(this::isWriter)
-        && users.values().stream().noneMatch(Use::writes);
-  }
 
-  /** Returns the doubts that remain when another slot begins to use the copy. */
-  public Map<Integer, Doubt> divergences() {
-    Map<Integer, Doubt> diverged = new TreeMap<>(doubts);
-    diverged.values().removeIf(doubt -> doubt != Doubt.DIVERGED);
-    return diverged;
-  }
 
-  /** Returns these facts with the doubt that a slot's data is outdated, unless it has diverged. */
-  public CopyFacts outdated(int slot) {
-    Map<Integer, Doubt> all = new TreeMap<>(doubts);
-    all.putIfAbsent(slot, Doubt.OUTDATED);
-    return withDoubts(all);
-  }
 
-  /** Returns these facts without the doubt that a slot's data is outdated. */
-  public CopyFacts notOutdated(int slot) {
-    Map<Integer, Doubt> others = new TreeMap<>(doubts);
-    others.remove(slot, Doubt.OUTDATED);
-    return withDoubts(others);
-  }
 
-  /** Checks whether the node has reported that the copy is missing, or was created again. */
-  public boolean isLost() {
-    return presence == Presence.MISSING || presence == Presence.REPLACED;
+  /** Checks whether the data of a slot may not be current. The first slot of a job counts as 1. */
+  public boolean isInDoubt(SlotKey slot) {
+    return slot instanceof SlotKey.Numbered(int number) && doubts.containsKey(Math.max(1, number));
   }
 
   public boolean isRequired() {

@@ -31,4 +31,9 @@ public final class EngineVolumeNames {
     }
     return ANONYMOUS.matcher(name).matches() ? Optional.empty() : Optional.of(new Held(null, name));
   }
+
+  /** Checks whether the name of a record is the path of a bind folder. */
+  public static boolean isFolder(String name) {
+    return name.startsWith("/");
+  }
 }

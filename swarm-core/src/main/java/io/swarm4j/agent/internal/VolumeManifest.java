@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The swarm's records of all volumes on one node. The leader sends the manifest at the start of a
- * session and whenever it changes, and the node keeps it in its {@link VolumeLedger}.
+ * session and whenever it changes, and the node keeps it in its {@link RecordedVolumes}.
  *
  * @param revision the revision at which the entries were current
  * @param probes the volumes for which the node must check now whether they exist
@@ -31,7 +31,7 @@ public record VolumeManifest(
   /**
    * The records of one volume.
    *
-   * @param claimed whether prunes must keep the volume
+   * @param claimed whether a node of 0.12.0 must keep the volume in a prune
    */
   public record Entry(Held volume, List<Claim> claims, CopyFacts facts, boolean claimed) {}
 

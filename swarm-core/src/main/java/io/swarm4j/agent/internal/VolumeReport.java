@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's answer to its {@link VolumeManifest}.
  *
- * @param remembered the latest manifest that the node has received, or null in a heartbeat
+ * @param remembered null, unless a node of 0.12.0 sends its manifest back
  */
 public record VolumeReport(
     @Nullable VolumeManifest remembered, List<Sighting> sightings, List<Answer> answers) {
@@ -16,7 +16,7 @@ public record VolumeReport(
    * The state of one volume of the manifest.
    *
    * @param since the value of {@link CopyFacts#since} to which the state refers
-   * @param startedWithout the tasks that have started although the data was missing
+   * @param startedWithout an empty list, unless the node runs 0.12.0
    */
   public record Sighting(
       Held volume, long since, CopyFacts.Presence presence, List<TaskId> startedWithout) {}

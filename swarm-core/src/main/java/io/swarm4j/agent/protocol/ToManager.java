@@ -37,7 +37,7 @@ public sealed interface ToManager {
    *     sent because an earlier leader may not have stored them
    * @param clock the node's wall-clock time, or null if the node does not report it
    * @param volumes the named local volumes on the node, or null if the node does not know them
-   * @param ledger the encoded records of volumes that a leader has last sent to the node, or null
+   * @param ledger ignored. Only a node of 0.12.0 sends it
    */
   record Register(
       NodeId node,
@@ -148,6 +148,15 @@ public sealed interface ToManager {
    */
   record StreamPart(long session, long stream, FromTask part) implements ToManager {}
 
-  /** The current status of one task. */
-  record TaskReport(TaskId task, TaskStatus status) {}
+  /**
+   * The current status of one task.
+   *
+   * @param data the encoded description of the data that only the node can recognize, or null
+   */
+  record TaskReport(TaskId task, TaskStatus status, @Nullable Payload data) {
+    /** Creates the report of a task without such data. */
+    public TaskReport(TaskId task, TaskStatus status) {
+      this(task, status, null);
+    }
+  }
 }

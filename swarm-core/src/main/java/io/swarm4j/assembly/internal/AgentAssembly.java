@@ -3,7 +3,7 @@ package io.swarm4j.assembly.internal;
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
-import io.swarm4j.agent.internal.LedgerRuntime;
+import io.swarm4j.agent.internal.RuntimeWithRecords;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Node;
@@ -43,8 +43,8 @@ public record AgentAssembly(
         new Agent(
             id,
             address,
-            new LedgerRuntime(
-                new DescribedRuntime(description, runtime), LedgerRuntime.ledgerOf(runtime)),
+            new RuntimeWithRecords(
+                new DescribedRuntime(description, runtime), RuntimeWithRecords.recordsOf(runtime)),
             loop,
             chance,
             managers,

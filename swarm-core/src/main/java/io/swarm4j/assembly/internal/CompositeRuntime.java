@@ -5,6 +5,7 @@ import io.swarm4j.agent.ImageUse;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.Volumes;
+import io.swarm4j.agent.internal.RecordedVolumes;
 import io.swarm4j.agent.internal.UnknownImage;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
@@ -134,7 +135,11 @@ public final class CompositeRuntime implements Runtime {
 
   @Override
   public CompletionStage<List<Volumes.Held>> heldVolumes() {
-    return fromAll(Runtime::heldVolumes);
+    return fromAll(runtime -> runtime.heldVolumes().thenApply(list -> List.of(list)))
+        .thenApply(lists ->
+            lists.stream().allMatch(RecordedVolumes::isUnlisted)
+                ? RecordedVolumes.UNLISTED
+                : lists.stream().flatMap(List::stream).toList());
   }
 
   @Override

@@ -6,19 +6,20 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.volume.internal.DataPolicies;
-import io.swarm4j.volume.internal.LabelledVolumes;
 import io.swarm4j.volume.internal.SingleWriters;
 import io.swarm4j.volume.internal.TaskGrants;
 import io.swarm4j.volume.internal.VolumeClaims;
-import io.swarm4j.volume.internal.VolumeCopies;
+import io.swarm4j.volume.internal.WriterWarnings;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -51,9 +52,8 @@ public final class Migrations {
               9,
               List.of(
                   Migrations::taskGrants,
-                  Migrations::uncheckedVolumes,
-                  Migrations::homesOfSingleWriters)),
-          new Step(10, List.of(Migrations::sharedVolumes, Migrations::volumePolicies)),
+                  Migrations::uncheckedVolumes)),
+          new Step(10, List.of(Migrations::homesOfSingleWriters)),
           new Step(FeatureLevel.OLDEST, List.of()));
 
   /** The conversions that a level needs. Each lists its edits from the state before the step. */
@@ -122,7 +122,7 @@ public final class Migrations {
         .filter(DataPolicies::hasLocalDataInAnySpec)
         .flatMap(service ->
             state.tasksOf(service.id()).stream().filter(VolumeClaims::hasRun).sorted(byRelevance))
-        .map(task -> tx -> VolumeClaims.adopt(tx, task));
+        .map(task -> tx -> VolumeClaims.adopt(tx, task, true));
   }
 
   /**
@@ -167,7 +167,7 @@ public final class Migrations {
   private static void presumeLocal(Transaction tx, Task task) {
     ContainerStatus container = task.status().container();
     ServiceSpec spec = tx.specOf(task);
-    List<String> sources = LabelledVolumes.possiblyLocal(tx, null, spec);
+    List<String> sources = WriterWarnings.possiblyLocal(spec);
     if (container == null
         || sources.isEmpty()
         || (container.localVolumes() != null && !container.localVolumes().isEmpty())) {
@@ -181,27 +181,18 @@ public final class Migrations {
     tx.put(task.withStatus(task.status().withContainer(container.withLocalVolumes(targets))));
   }
 
+  /**
+   * Records what the newest task of each single writer shows about its volumes. Earlier versions let
+   * such tasks move freely, so a claim from the time before the label may point to outdated data.
+   */
   private static Stream<Edit> homesOfSingleWriters(State state) {
     return SingleWriters.services(state).stream()
-        .flatMap(service ->
-            state.slotsOf(service.id()).stream()
-                .map(slot -> tx -> VolumeClaims.adoptLabelled(tx, service.id(), slot)));
+        .flatMap(service -> state.slotsOf(service.id()).stream().map(slot -> state.tasksIn(service.id(), slot)))
+        .flatMap(slot ->
+            slot.stream().filter(task -> task.status().container() != null).max(Comparator.comparingLong(Task::generation)).stream())
+        .filter(task -> FenceLabels.isSingleWriter(state.specOf(task)))
+        .map(task -> tx -> VolumeClaims.ranLast(tx, Objects.requireNonNull(tx.task(task.id()))));
   }
 
-  /** Records which volumes of the running single writers their nodes have found to be shared. */
-  private static Stream<Edit> sharedVolumes(State state) {
-    return SingleWriters.services(state).stream()
-        .flatMap(service ->
-            state.slotsOf(service.id()).stream()
-                .map(slot -> tx -> VolumeClaims.follow(tx, service.id(), slot, null)));
-  }
 
-  /** Records in each volume whether its services write to it and require its data. */
-  private static Stream<Edit> volumePolicies(State state) {
-    return state.volumes().stream()
-        .map(volume ->
-            tx ->
-                VolumeCopies.followPolicies(
-                    tx, Stream.ofNullable(tx.volume(volume.id())).toList()));
-  }
 }

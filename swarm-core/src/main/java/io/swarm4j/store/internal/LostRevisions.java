@@ -3,6 +3,7 @@ package io.swarm4j.store.internal;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.StoredRecord;
+import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
@@ -12,14 +13,12 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The revisions that restores and recoveries have skipped. A node that shows such a revision knows
- * of changes that the swarm has lost.
+ * The revisions that restores and recoveries have skipped. The swarm may have lost changes in them.
  *
  * @param gaps the skipped ranges, oldest first
- * @param awaitsNodes whether some node has neither registered nor timed out since the latest
- *     restore
+ * @param unconfirmed whether an operator has yet to confirm the latest restore
  */
-public record LostRevisions(List<Gap> gaps, boolean awaitsNodes) {
+public record LostRevisions(List<Gap> gaps, boolean unconfirmed) {
 
   private static final RecordKind<LostRevisions> RECORDS =
       RecordKind.of(
@@ -31,10 +30,11 @@ public record LostRevisions(List<Gap> gaps, boolean awaitsNodes) {
   /**
    * The revisions between the last one that was restored and the one at which the swarm continued.
    */
-  public record Gap(long restored, long continued) {
-    public boolean contains(long revision) {
-      return restored < revision && revision < continued;
-    }
+  public record Gap(long restored, long continued) {}
+
+  /** Checks whether a change concerns the lost revisions. */
+  public static boolean concern(Change change) {
+    return ID.equals(change.id());
   }
 
   /** Reads the lost revisions from the state of the whole swarm. */
@@ -50,8 +50,8 @@ public record LostRevisions(List<Gap> gaps, boolean awaitsNodes) {
     return new LostRevisions(gaps, true).record(new Meta(revision, now, now));
   }
 
-  /** Records that every node has registered or timed out. */
-  public static void stopAwaitingNodes(Transaction tx) {
+  /** Records that an operator has confirmed the latest restore. */
+  public static void confirm(Transaction tx) {
     tx.put(
         new LostRevisions(of(tx).gaps(), false)
             .record(Objects.requireNonNull(tx.record(ID)).meta()));

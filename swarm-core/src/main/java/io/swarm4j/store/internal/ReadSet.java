@@ -1,5 +1,6 @@
 package io.swarm4j.store.internal;
 
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.State;
@@ -49,6 +50,8 @@ public final class ReadSet {
     List<Volume> volumesNamed(State state, String name);
 
     List<Volume> volumesOf(State state, String service);
+
+    List<ServiceId> mounting(State state, String name);
   }
 
   /**

@@ -57,15 +57,6 @@ public final class ScopePolicies {
         : inherited != null ? inherited : scope.featureLevel() >= SWITCHES_LEVEL;
   }
 
-  /**
-   * Checks whether the tasks of a scope that require their local data keep waiting after the node
-   * with that data was removed. The default scope has no policy of its own, so the swarm's policy
-   * decides for it.
-   */
-  public static boolean awaitsRemovedNodes(State whole, String name) {
-    ScopePolicy policy = name.isEmpty() ? whole.cluster().spec().scopePolicy() : of(whole, name);
-    return policy != null && Boolean.TRUE.equals(policy.awaitsRemovedNodes());
-  }
 
   /**
    * Returns the effective value of {@link ScopePolicy#checksImages} for a scope. That setting

@@ -1,8 +1,10 @@
 package io.swarm4j.store.internal;
 
+import io.swarm4j.model.Service;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.State;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Finds volumes without scanning their scope. The results are in the order of their ids. */
 public final class VolumeIndex {
@@ -16,5 +18,13 @@ public final class VolumeIndex {
   /** Returns the volumes that slots have claimed under the name of a service. */
   public static List<Volume> claimedBy(State state, String scope, String service) {
     return ReadSet.access().volumesOf(state.in(scope), service);
+  }
+
+  /** Returns the services whose current specs mount a name, in which the slot is not expanded. */
+  public static List<Service> mounting(State state, String scope, String name) {
+    return ReadSet.access().mounting(state.in(scope), name).stream()
+        .flatMap(id -> Stream.ofNullable(state.service(id)))
+        .filter(service -> !service.isRemoved())
+        .toList();
   }
 }

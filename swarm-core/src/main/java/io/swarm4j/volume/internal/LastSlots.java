@@ -18,11 +18,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,14 +66,14 @@ public final class LastSlots {
   /**
    * Returns the numbers of a service's slots, without canaries and slots that are being removed.
    */
-  static NavigableSet<Integer> current(State state, Service service) {
+  private static NavigableSet<Integer> current(State state, Service service) {
     return state.slotsOf(service.id()).stream()
         .filter(slot -> !service.isCanary(slot) && exists(state, service, slot))
-        .map(VolumeCopies::number)
+        .flatMap(slot -> slot instanceof SlotKey.Numbered(int number) ? Stream.of(number) : Stream.empty())
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  static boolean exists(State state, Service service, SlotKey slot) {
+  private static boolean exists(State state, Service service, SlotKey slot) {
     return state.tasksIn(service.id(), slot).stream()
         .map(Task::desiredState)
         .anyMatch(desired -> desired != TaskState.REMOVE);
@@ -99,7 +99,7 @@ public final class LastSlots {
         slots.last() == 1
             && VolumeIndex.claimedBy(tx, service.scope(), service.name()).stream()
                 .flatMap(volume -> volume.claims().stream())
-                .allMatch(claim -> VolumeCopies.number(claim.slot()) <= 1);
+                .allMatch(claim -> !(claim.slot() instanceof SlotKey.Numbered(int number) && number > 1));
     for (VolumeName name : names(tx, service, spec)) {
       List<Stop> stops = new ArrayList<>(stops(tx, service.scope(), name));
       if (onlyFirst && stops.isEmpty()) {
@@ -107,7 +107,7 @@ public final class LastSlots {
       }
       stops.removeIf(stop -> isOf(tx, service, name, stop));
       Map<Integer, String> sources = new TreeMap<>();
-      slots.forEach(slot -> sources.put(slot, name.in(new SlotKey.Numbered(slot)).source()));
+      slots.forEach(slot -> sources.put(slot, name.in(new SlotKey.Numbered(slot))));
       stops.add(
           new Stop(
               service.name(),
@@ -130,7 +130,7 @@ public final class LastSlots {
   }
 
   /** Returns the latest stop of a service or of a removed writer of its volumes, or null. */
-  static @Nullable Stop latest(State state, Service service) {
+  private static @Nullable Stop latest(State state, Service service) {
     return names(state, service, service.spec()).stream()
         .flatMap(name ->
             stops(state, service.scope(), name).stream()
@@ -139,12 +139,6 @@ public final class LastSlots {
         .orElse(null);
   }
 
-  /** Returns the latest stop of any service that has written to a volume. */
-  static Optional<Stop> ofWriters(State state, String scope, VolumeName name) {
-    return stops(state, scope, name).stream()
-        .filter(Stop::writes)
-        .max(Comparator.comparingLong(Stop::revision));
-  }
 
   /**
    * Checks whether a stop is the service's own, or that of a removed writer whose data it takes
@@ -158,13 +152,13 @@ public final class LastSlots {
             && (other == null || other.isRemoved())
             && stop.sources().entrySet().stream()
                 .allMatch(slot ->
-                    name.in(new SlotKey.Numbered(slot.getKey())).source().equals(slot.getValue())));
+                    name.in(new SlotKey.Numbered(slot.getKey())).equals(slot.getValue())));
   }
 
   private static List<VolumeName> names(State state, Service service, ServiceSpec spec) {
-    boolean required = DataPolicies.isRequired(state, service.id(), spec);
-    return VolumeName.of(service.id(), spec, FIRST).stream()
-        .filter(name -> name.outlivesTask() && name.hasHome(state, required))
+    return VolumeName.of(service, spec, FIRST).stream()
+        .filter(name -> VolumeClaims.canRecord(state, name))
+        .filter(name -> !name.isFolder() || !VolumeIndex.claimedBy(state, service.scope(), service.name()).isEmpty() || !VolumeClaims.current(state, name).isEmpty())
         .toList();
   }
 
@@ -175,7 +169,7 @@ public final class LastSlots {
 
   private static UUID key(String scope, VolumeName name) {
     return UUID.nameUUIDFromBytes(
-        (scope + "/" + name.in(FIRST).source()).getBytes(StandardCharsets.UTF_8));
+        (scope + "/" + name.source()).getBytes(StandardCharsets.UTF_8));
   }
 
   /** Forgets the stops of which no slot has a copy any more. */

@@ -48,7 +48,7 @@ public final class ManifestSender {
 
   /** Reads the node's probes and the given volumes again, which may have been released. */
   void update(View view, Set<VolumeId> volumes) {
-    ClaimedVolumes claimed = new ClaimedVolumes(view);
+    
     for (VolumeId id : volumes) {
       Volume volume = view.volume(id);
       Entry entry =
@@ -58,7 +58,7 @@ public final class ManifestSender {
                   HeldVolumes.key(view, volume),
                   volume.claims(),
                   VolumeCopies.of(view, volume),
-                  claimed.contains(volume));
+                  true);
       Entry former = entry == null ? entries.remove(id) : entries.put(id, entry);
       if (former != null && (entry == null || !entry.volume().equals(former.volume()))) {
         removed.add(former.volume());

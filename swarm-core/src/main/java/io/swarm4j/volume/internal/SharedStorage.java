@@ -10,6 +10,7 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.model.internal.MountSources;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,7 @@ public record SharedStorage(List<String> written, List<String> exclusive) {
   }
 
   /** Returns a task's spec with the parameters of its run, to which a mount can refer. */
-  private static ServiceSpec specOf(State state, Task task) {
+  static ServiceSpec specOf(State state, Task task) {
     ServiceSpec spec = state.specOf(task);
     if (!spec.mode().isJob() || spec.task().container().mounts().isEmpty()) {
       return spec;
@@ -65,7 +66,7 @@ public record SharedStorage(List<String> written, List<String> exclusive) {
     List<String> exclusive = new ArrayList<>();
     for (Mount mount : spec.task().container().mounts()) {
       if (isWritable(mount)) {
-        List<String> places = places(service, spec, slot, mount);
+        List<String> places = places(MountSources.of(service, spec, slot), mount);
         written.addAll(places);
         if (isDeclared(spec, mount)) {
           exclusive.addAll(places);
@@ -109,14 +110,10 @@ public record SharedStorage(List<String> written, List<String> exclusive) {
     return NETWORK_TYPE.matcher(type).matches();
   }
 
-  /** Returns the places of a mount, with the placeholders for the service and the slot expanded. */
-  static List<String> places(ServiceId service, ServiceSpec spec, SlotKey slot, Mount mount) {
+  /** Returns the places of a mount, of which the last identifies the storage best. */
+  static List<String> places(MountSources sources, Mount mount) {
     UnaryOperator<String> path =
-        text ->
-            FenceLabels.normalized(
-                new VolumeName(
-                        service, spec, slot, text + "/" + Objects.toString(mount.subpath(), ""))
-                    .source());
+        text -> FenceLabels.normalized(sources.expand(text + "/" + Objects.toString(mount.subpath(), "")));
     String source = path.apply(String.valueOf(mount.source()));
     if (mount.type() == Mount.MountType.BIND) {
       return List.of("path" + source);

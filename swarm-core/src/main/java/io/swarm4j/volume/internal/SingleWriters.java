@@ -7,6 +7,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.model.internal.MountSources;
 import io.swarm4j.model.internal.Sha256;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -60,10 +61,7 @@ public final class SingleWriters {
 
   /** Deletes the record of a service that no longer exists. */
   public static void forget(Transaction tx, ServiceId service) {
-    if (USED.find(tx, service) != null) {
-      USED.delete(tx, service);
-      LabelledVolumes.forget(tx, service);
-    }
+    USED.delete(tx, service);
   }
 
   /** Returns the spec for a task's node, which lists the mounts that the service has used. */
@@ -83,7 +81,7 @@ public final class SingleWriters {
 
   private static String digest(State state, Task task, Mount mount) {
     List<String> places =
-        SharedStorage.places(task.serviceId(), state.specOf(task), task.slot(), mount);
+        SharedStorage.places(MountSources.of(task.serviceId(), state.specOf(task), task.slot()), mount);
     return HexFormat.of().formatHex(Sha256.of(places.get(places.size() - 1)), 0, 8);
   }
 }

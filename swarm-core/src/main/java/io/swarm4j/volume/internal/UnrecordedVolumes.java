@@ -1,17 +1,20 @@
 package io.swarm4j.volume.internal;
 
 import io.swarm4j.agent.Volumes.Held;
+import io.swarm4j.agent.internal.EngineVolumeNames;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ScopeId;
-import io.swarm4j.model.Service;
 import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
+import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.RecordFormat;
 import io.swarm4j.store.internal.RecordKind;
+import io.swarm4j.store.internal.VolumeIndex;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers volumes to a machine that has rejoined the swarm under a new node id. For this purpose,
- * the class tracks <em>unrecorded</em> volumes. These are volumes that a node reports, but that the
- * swarm has not recorded on that node.
+ * Tracks the <em>unrecorded</em> volumes, which a node reports although the swarm has no record of
+ * them on that node. A first placement finds such a volume, and so does a machine that has rejoined
+ * the swarm under a new node id.
  *
  * <p>A machine that joins with an empty data directory gets a new node id, while its container
  * engine still has the volumes. Starting a task with the wrong data is worse than letting it wait.
@@ -67,7 +70,7 @@ public final class UnrecordedVolumes {
    * engine may have any number of volumes that are unrelated to the swarm. Volumes whose names the
    * swarm has recorded on another node do not count against this limit.
    */
-  private static final int MAX_UNKNOWN = 100;
+  private static final int MAX_UNKNOWN = 1_000;
 
   private UnrecordedVolumes() {}
 
@@ -83,25 +86,89 @@ public final class UnrecordedVolumes {
     }
     Set<Held> before = of(tx, id);
     Set<Held> unrecorded = new LinkedHashSet<>();
+    Set<Held> prepared = held.isEmpty() ? Set.of() : ofPreparedTasks(tx, id);
     for (Held volume : held) {
       String scope = HeldVolumes.scopeName(tx, volume);
-      // Collects the volumes that are not recorded on this node. A volume that was collected
-      // earlier also stays in the list while its transfer from the machine's former node id is
-      // pending. A task may already use such a volume here before the former node is marked as
-      // down.
-      if (scope != null
-          && volume.name().indexOf('\n') < 0
-          && (!isRecorded(tx, scope, volume.name(), id)
-              || (before.contains(volume)
-                  && tx.volumes().stream()
-                      .anyMatch(former ->
-                          HeldVolumes.key(tx, former).equals(volume)
-                              && isSuccessor(tx, node, former))))) {
+      if (scope == null || volume.name().indexOf('\n') >= 0 || PendingDeletions.isPending(tx, id, scope, volume.name())) {
+        continue;
+      }
+      // A recorded volume stays in the list while its transfer from the machine's former node id is
+      // pending, because a task may use it here before the former node is marked as down.
+      boolean isListed =
+          isRecorded(tx, scope, volume.name(), id)
+              ? before.contains(volume)
+                  && VolumeIndex.named(tx, scope, volume.name()).stream().anyMatch(former -> isSuccessor(tx, node, former))
+              : before.contains(volume) || !prepared.contains(volume);
+      if (isListed) {
         unrecorded.add(volume);
       }
     }
     store(tx, id, bounded(tx, unrecorded));
     adopt(tx, node.hostname());
+  }
+
+  /** Returns the volumes that tasks may have created, still empty, before they were told to start. */
+  private static Set<Held> ofPreparedTasks(State state, NodeId node) {
+    return state.tasksOn(node).stream()
+        .filter(task -> task.desiredState() == TaskState.READY && !task.state().isBefore(TaskState.ASSIGNED))
+        .flatMap(task ->
+            VolumeCatalog.names(state, task).stream().map(name -> new Held(HeldVolumes.scopeId(state, task.scope()), name)))
+        .collect(Collectors.toSet());
+  }
+
+  /** Adds the volume of a record to the list of its node or removes it, until the node reports again. */
+  static void set(Transaction tx, Volume copy, boolean listed) {
+    Set<Held> volumes = of(tx, copy.home());
+    Held key = HeldVolumes.key(tx, copy);
+    if (tx.node(copy.home()) != null && !EngineVolumeNames.isFolder(copy.name()) && (listed ? volumes.add(key) : volumes.remove(key))) {
+      store(tx, copy.home(), volumes);
+    }
+  }
+
+  /** Removes a volume that is being deleted from the lists of all nodes that see it. */
+  static void deleted(Transaction tx, Volume copy) {
+    for (Volume other : listing(tx).copiesOf(copy.scope(), copy.name())) {
+      if (Sites.shareAll(tx, other.home(), copy.home())) {
+        set(tx, other, false);
+      } else {
+        VolumeMarks.setFormerCopies(tx, copy.scope(), copy.name());
+      }
+    }
+  }
+
+  /** Checks whether a change concerns the list of a node. */
+  public static boolean concern(Change change) {
+    return RECORDS.includes(change.latest());
+  }
+
+  static Listing listing(State state) {
+    return new Listing(state);
+  }
+
+  /** The unrecorded volumes of one state. The lists are decoded at the first query. */
+  static final class Listing {
+    private final State state;
+    private @Nullable Map<Held, List<Node>> holders;
+
+    private Listing(State state) {
+      this.state = state;
+    }
+
+    /** Returns a record that is not stored for each unrecorded copy of a volume. */
+    List<Volume> copiesOf(String scope, String name) {
+      Map<Held, List<Node>> known = holders == null ? read() : holders;
+      holders = known;
+      return known.getOrDefault(new Held(HeldVolumes.scopeId(state, scope), name), List.of()).stream()
+          .filter(node -> !isRecorded(state, scope, name, node.id()))
+          .map(node -> VolumeClaims.on(state, scope, name, node))
+          .toList();
+    }
+
+    private Map<Held, List<Node>> read() {
+      Map<Held, List<Node>> all = new HashMap<>();
+      holders(state).forEach(node -> of(state, node.id()).forEach(held -> all.computeIfAbsent(held, _ -> new ArrayList<>()).add(node)));
+      return all;
+    }
   }
 
   private static Set<Held> bounded(State state, Set<Held> unrecorded) {
@@ -138,6 +205,7 @@ public final class UnrecordedVolumes {
       if (successors.size() == 1 && isAbandoned(tx, volume)) {
         Node node = successors.get(0);
         VolumeClaims.moveHome(tx, volume, node);
+        VolumeCopies.setCreated(tx, VolumeClaims.on(tx, volume.scope(), volume.name(), node));
         Set<Held> rest = of(tx, node.id());
         rest.remove(key);
         store(tx, node.id(), rest);
@@ -191,71 +259,8 @@ public final class UnrecordedVolumes {
             && VolumeCatalog.users(state, volume).isEmpty());
   }
 
-  /**
-   * Returns a node that is schedulable or expected back, and that has reported one of the named
-   * volumes although the swarm has not recorded that volume on it. Returns null if there is no such
-   * node.
-   */
-  static @Nullable NodeId holder(State state, String scope, List<String> names) {
-    ScopeId scopeId = HeldVolumes.scopeId(state, scope);
-    return holders(state)
-        .filter(node -> node.isSchedulable() || DataPolicies.isExpectedBack(node))
-        .map(Node::id)
-        .filter(node ->
-            names.stream()
-                .anyMatch(name ->
-                    of(state, node).contains(new Held(scopeId, name))
-                        && !isRecorded(state, scope, name, node)))
-        .sorted()
-        .findFirst()
-        .orElse(null);
-  }
 
-  /**
-   * Returns a warning for each stray copy of a volume whose data a service requires. A stray copy
-   * has the same name as that volume, but is on a node where the swarm has not recorded it. The
-   * copy may contain data that the service no longer sees. Whatever the service's policy is, a
-   * stray copy is also reported on the machine that a slot has left without its data.
-   */
-  public static List<String> findings(State state) {
-    Map<Held, Volume> required = new HashMap<>();
-    Map<String, Map<Held, Volume>> leftByHost = new HashMap<>();
-    for (Volume volume : state.volumes()) {
-      for (Volume.Claim claim : volume.claims()) {
-        if (!claim.formerHome().isEmpty()) {
-          leftByHost
-              .computeIfAbsent(claim.formerHome(), host -> new HashMap<>())
-              .put(HeldVolumes.key(state, volume), volume);
-        }
-      }
-      if (volume.claims().stream().anyMatch(claim -> isRequired(state, volume, claim))) {
-        required.putIfAbsent(HeldVolumes.key(state, volume), volume);
-      }
-    }
-    List<String> found = new ArrayList<>();
-    for (Node node : holders(state).toList()) {
-      Map<Held, Volume> left = leftByHost.getOrDefault(node.hostname(), Map.of());
-      for (Held held : of(state, node.id())) {
-        Volume volume = left.containsKey(held) ? left.get(held) : required.get(held);
-        if (volume != null && !isRecorded(state, volume.scope(), volume.name(), node.id())) {
-          found.add(
-              "node "
-                  + node.hostname()
-                  + " holds a copy of volume "
-                  + qualifiedName(volume)
-                  + " that no slot uses, because the swarm has recorded that volume on node "
-                  + volume.hostname()
-                  + "; the copy is kept, so save the data that you need and remove it with docker volume rm on that node's engine");
-        }
-      }
-    }
-    return found.stream().sorted().toList();
-  }
 
-  private static boolean isRequired(State state, Volume volume, Volume.Claim claim) {
-    Service service = state.in(volume.scope()).serviceNamed(claim.service());
-    return service != null && DataPolicies.isRequired(state, service.id(), service.spec());
-  }
 
   static String qualifiedName(Volume volume) {
     return (volume.scope().isEmpty() ? "" : volume.scope() + "/") + volume.name();

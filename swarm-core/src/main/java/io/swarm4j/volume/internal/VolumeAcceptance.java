@@ -1,127 +1,144 @@
 package io.swarm4j.volume.internal;
 
 import io.swarm4j.agent.internal.CopyFacts;
+import io.swarm4j.agent.internal.DataRemedies;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.Volume.Claim;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.VolumeIndex;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A user's decision that a node's copy of a volume is the data. The slots move to that copy. The
- * other copies stay recorded without them, and are not deleted. All methods need the state of the
- * whole swarm.
- *
- * @param sources the recorded copies whose slots move
- * @param target the accepted copy, which need not be recorded yet
+ * A user's decision that a node's copy of a volume is the data. No copy is deleted. All methods need
+ * the state of the whole swarm.
  */
-public record VolumeAcceptance(List<Volume> sources, Volume target) {
-  /**
-   * Checks a decision against the current state.
-   *
-   * @param named the recorded copies that match the user's name for the volume, of which there is
-   *     at least one
-   * @throws ConflictException if the name is ambiguous, a task uses a copy that would be given up,
-   *     or the node's copy holds the data of another slot
-   */
-  public static VolumeAcceptance of(Transaction tx, List<Volume> named, Node node) {
+public final class VolumeAcceptance {
+  private final Node node;
 
-    Volume first = named.get(0);
-    List<Volume> claimed =
-        tx.in(first.scope()).volumes().stream()
-            .filter(copy -> copy.name().equals(first.name()) && !copy.claims().isEmpty())
-            .toList();
-    List<Volume> meant =
-        named.stream().anyMatch(claimed::contains)
-            ? named.stream().filter(claimed::contains).toList()
-            : claimed;
-    Volume chosen =
-        meant.stream()
-            .max(
-                Comparator.comparing((Volume copy) -> !VolumeCopies.writers(tx, copy).isEmpty())
-                    .thenComparing(copy -> copy.home().equals(node.id())))
-            .orElse(first);
-    List<Volume> sources =
-        Stream.concat(
-                Stream.of(chosen), claimed.stream().filter(copy -> holdSameData(tx, chosen, copy)))
-            .distinct()
-            .toList();
-    Volume target = ClaimLookup.on(tx, first.scope(), nameOn(chosen, node), node);
-    if (!chosen.equals(target)) {
-      if (meant.stream()
-          .anyMatch(copy -> !sources.contains(copy) && !VolumeCopies.writers(tx, copy).isEmpty())) {
-        throw new ConflictException(
-            ConflictException.Kind.AMBIGUOUS,
-            "volume "
-                + first.name()
-                + " holds the data of different slots on different nodes; name the one that you have copied: "
-                + meant.stream()
-                    .map(Volume::qualifiedName)
-                    .sorted()
-                    .limit(10)
-                    .collect(Collectors.joining(", ")));
-      } else if (!chosen.claims().isEmpty()
-          && chosen.claims().stream().noneMatch(VolumeClaims::canMove)) {
-        throw new ConflictException(
-            "volume "
-                + chosen.qualifiedName()
-                + " belongs to the task of a global service, which cannot move; copy its files into that service's volume on node "
-                + node.hostname());
-      } else if (!sources.contains(target)
-          && !VolumeCopies.writers(tx, target).isEmpty()
-          && Collections.disjoint(
-              DivergedCopies.slots(tx, target), VolumeCopies.writers(tx, chosen))) {
-        throw new ConflictException(
-            "volume "
-                + target.qualifiedName()
-                + " holds the data of "
-                + target.claims().get(0)
-                + "; choose another node, or release that volume first");
-      }
-    }
-    if (PendingDeletions.isPending(tx, node.id(), target.scope(), target.name())) {
-      throw new ConflictException(
-          "volume "
-              + target.qualifiedName()
-              + " is being deleted; copy the data again when it is gone");
-    }
-    sources.stream()
-        .filter(copy -> !copy.equals(target))
-        .forEach(copy -> VolumeCatalog.requireUnused(tx, copy));
-    return new VolumeAcceptance(sources, target);
+  /** The accepted copy, which need not be recorded yet. */
+  private final Volume target;
+
+  /** The record whose slots move to the accepted copy, or null. */
+  private final @Nullable Volume source;
+
+  /** The slots without a record that get the accepted copy. */
+  private final List<VolumeName> joining;
+
+  private VolumeAcceptance(Node node, Volume target, @Nullable Volume source, List<VolumeName> joining) {
+    this.node = node;
+    this.target = target;
+    this.source = source;
+    this.joining = joining;
   }
 
   /**
-   * Checks whether every slot that has written to {@code copy} has also written to {@code chosen}.
+   * Checks a decision against the current state.
+   *
+   * @param named the record that the user has named with its node or its id, or null
+   * @throws ConflictException if the name is ambiguous, a task uses the copy that would be
+   *     superseded, or the node's copy holds the data of another replica
+   * @throws NotFoundException if no slot would use the copy
    */
-  private static boolean holdSameData(State state, Volume chosen, Volume copy) {
-    Set<Integer> slots = VolumeCopies.writers(state, copy);
-    return !slots.isEmpty() && VolumeCopies.writers(state, chosen).containsAll(slots);
+  public static VolumeAcceptance of(State state, String scope, String name, @Nullable Volume named, Node node) {
+    List<Volume> current = VolumeIndex.named(state, scope, name).stream().filter(copy -> !copy.claims().isEmpty()).toList();
+    List<VolumeName> joining = withoutRecord(state, scope, name, node);
+    Volume source = named != null && !named.claims().isEmpty() ? named : null;
+    if (source == null
+        && !current.isEmpty()
+        && current.stream().noneMatch(copy -> copy.home().equals(node.id()))
+        && joining.stream().noneMatch(VolumeName::isPerNode)) {
+      source = VolumeCatalog.named(current, name);
+    }
+    Volume target = VolumeClaims.on(state, scope, source == null ? name : nameOn(source, node), node);
+    if (source != null && source.id().equals(target.id())) {
+      source = null;
+    }
+    if (source != null) {
+      requireMovable(source, target);
+      VolumeCatalog.requireUnused(state, source);
+    } else if (joining.isEmpty() && target.claims().isEmpty()) {
+      throw new NotFoundException("no service mounts " + DataRemedies.noun(name) + "; create the service with 0 replicas, and then accept the copy");
+    }
+    if (PendingDeletions.isPending(state, node.id(), scope, target.name())) {
+      throw new ConflictException("volume " + target.qualifiedName() + " is being deleted; copy the data again when it is gone");
+    }
+    return new VolumeAcceptance(node, target, source, joining);
+  }
+
+  private static void requireMovable(Volume source, Volume target) {
+    if (source.claims().stream().noneMatch(VolumeAcceptance::canMove)) {
+      throw new ConflictException(
+          "volume " + source.qualifiedName()
+              + " belongs to the task of a global service, which cannot move; copy its files into that service's volume on node "
+              + target.hostname());
+    }
+    for (Claim claim : target.claims()) {
+      if (canMove(claim) && source.claims().stream().anyMatch(moving -> moving.service().equalsIgnoreCase(claim.service()))) {
+        throw new ConflictException(
+            "volume " + target.qualifiedName() + " holds the data of " + claim + "; choose another node, or release that volume first");
+      }
+    }
+  }
+
+  private static boolean canMove(Claim claim) {
+    return claim.slot() instanceof SlotKey.Numbered;
+  }
+
+  /**
+   * Returns the slots that mount a volume, have no record, and do not run. A service without tasks
+   * counts with its first slot, and one with a record for each node counts with at most one slot.
+   */
+  private static List<VolumeName> withoutRecord(State state, String scope, String volume, Node node) {
+    List<Claim> here = VolumeClaims.on(state, scope, volume, node).claims();
+    List<VolumeName> found = new ArrayList<>();
+    for (Mounter mounter : Mounter.of(state, scope, volume)) {
+      Service service = mounter.service();
+      List<Task> alive =
+          state.tasksOf(service.id()).stream().filter(task -> task.isDesiredAlive() && !task.state().isTerminal()).toList();
+      Stream<VolumeName> names =
+          alive.isEmpty() && !service.spec().mode().isGlobal()
+              ? mounter.names().stream()
+              : alive.stream()
+                  .filter(task -> task.slot() instanceof SlotKey.Numbered || node.id().equals(task.nodeId()))
+                  .filter(task -> task.state().isBefore(TaskState.STARTING))
+                  .sorted(Comparator.comparing(Task::slot))
+                  .flatMap(task -> VolumeName.of(state, task).stream());
+      List<VolumeName> waiting =
+          names.filter(name -> name.source().equals(volume) && name.canHaveRecord() && VolumeClaims.own(state, name) == null).toList();
+      if (waiting.isEmpty() || !waiting.getFirst().isPerNode()) {
+        found.addAll(waiting);
+      } else if (here.stream().noneMatch(waiting.getFirst()::isOfService)) {
+        found.add(waiting.getFirst());
+      }
+    }
+    return found;
   }
 
   /** Returns the name by which the slots of a volume would mount it on a node. */
   private static String nameOn(Volume volume, Node node) {
     return volume.claims().stream()
-        .map(claim ->
-            claim
-                .source()
-                .replace("{{.Node.ID}}", node.id().toString())
-                .replace("{{.Node.Hostname}}", node.hostname()))
+        .map(claim -> claim.source().replace("{{.Node.ID}}", node.id().toString()).replace("{{.Node.Hostname}}", node.hostname()))
         .filter(name -> !name.contains("{{"))
         .findFirst()
         .orElse(volume.name());
+  }
+
+  public Volume target() {
+    return target;
   }
 
   /** Asks the node whether the copy exists, and returns the question for {@link VolumeProbes}. */
@@ -129,45 +146,24 @@ public record VolumeAcceptance(List<Volume> sources, Volume target) {
     return VolumeProbes.ask(tx, target.home(), HeldVolumes.key(tx, target));
   }
 
-  /** Moves the slots to the accepted copy, and removes all doubts about it. */
+  /** Ties the slots to the accepted copy. */
   public void carryOut(Transaction tx) {
-    CopyFacts former = VolumeCopies.of(tx, sources.get(0));
-    Set<Integer> slots = VolumeCopies.writers(tx, sources.get(0));
-    Map<String, CopyFacts.Use> users = new TreeMap<>(VolumeCopies.of(tx, target).users());
-    List<Claim> claims = new ArrayList<>();
-    for (Volume copy : VolumeIndex.named(tx, target.scope(), sources.get(0).name())) {
-      // A copy that also holds the data of other slots keeps those slots.
-      Predicate<Claim> isOfSlots =
-          claim -> slots.contains(VolumeCopies.number(claim.slot())) && !isActive(tx, copy, claim);
-      List<Claim> moved =
-          copy.claims().stream()
-              .filter(claim -> !copy.equals(target) && VolumeClaims.canMove(claim))
-              .filter(claim -> sources.contains(copy) || isOfSlots.test(claim))
-              .toList();
-      if (!moved.isEmpty()) {
-        users.putAll(VolumeCopies.of(tx, copy).users());
-        claims.addAll(moved);
-        VolumeClaims.replaceClaims(
-            tx, copy, copy.claims().stream().filter(claim -> !moved.contains(claim)).toList());
-      }
+    CopyFacts former = source != null ? VolumeCopies.of(tx, source) : VolumeCopies.of(tx, target);
+    if (source != null) {
+      Map<String, CopyFacts.Use> users = new TreeMap<>(target.claims().isEmpty() ? Map.of() : VolumeCopies.of(tx, target).users());
+      users.putAll(former.users());
+      Stream<Claim> moved =
+          source.claims().stream()
+              .filter(VolumeAcceptance::canMove)
+              .map(claim -> new Claim(claim.service(), claim.slot(), claim.source(), null, ""));
+      tx.put(target.withClaims(Stream.concat(target.claims().stream(), moved).toList()));
+      VolumeCopies.update(tx, target, _ -> former.withUsers(users));
+      VolumeClaims.removeClaims(tx, source, VolumeAcceptance::canMove);
     }
-    tx.put(ClaimLookup.withAdded(target, claims));
-    slots.forEach(slot -> DivergedCopies.settle(tx, target, slot));
-    VolumeCopies.update(
-        tx,
-        target,
-        any ->
-            CopyFacts.of(tx.revision(), former.born())
-                .withUsers(users)
-                .withLabels(former.labels())
-                .withAccepted(tx.revision())
-                .withPresence(CopyFacts.Presence.PRESENT));
-  }
-
-  private static boolean isActive(State state, Volume copy, Claim claim) {
-    return VolumeCatalog.users(state, copy).stream()
-        .anyMatch(task ->
-            task.slot().equals(claim.slot())
-                && state.specOf(task).name().equalsIgnoreCase(claim.service()));
+    joining.forEach(name -> VolumeClaims.claim(tx, null, node, name));
+    VolumeMarks.setFormerCopies(tx, target.scope(), target.name());
+    VolumeMarks.forgetShared(tx, target.scope(), target.name());
+    VolumeCopies.update(tx, target, facts ->
+        facts.withSince(tx.revision()).withAccepted(tx.revision()).withDoubts(Map.of()).withPresence(CopyFacts.Presence.PRESENT));
   }
 }

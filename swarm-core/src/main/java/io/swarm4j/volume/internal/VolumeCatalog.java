@@ -1,15 +1,26 @@
 package io.swarm4j.volume.internal;
 
+import io.swarm4j.agent.Volumes.Held;
+import io.swarm4j.agent.internal.CopyFacts;
+import io.swarm4j.agent.internal.EngineVolumeNames;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.VolumeId;
 import io.swarm4j.model.internal.TaskWaits;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,10 +64,15 @@ public final class VolumeCatalog {
     return volume.name().equals(name) || volume.qualifiedName().equals(name);
   }
 
-  /** Returns the names of the local volumes that a task mounts, with placeholders expanded. */
+  /** Checks whether the current spec of any service mounts a name. */
+  public static boolean isMounted(State state, String scope, String name) {
+    return !Mounter.of(state, scope, name).isEmpty();
+  }
+
+  /** Returns the names of the local volumes and bind folders that a task mounts, with placeholders expanded. */
   public static List<String> names(State state, Task task) {
     Node node = task.nodeId() == null ? null : state.node(task.nodeId());
-    return VolumeName.of(state, task).stream().map(name -> name.forTask(task, node)).toList();
+    return VolumeName.of(state, task).stream().map(name -> name.on(node, task)).toList();
   }
 
   /**
@@ -64,31 +80,85 @@ public final class VolumeCatalog {
    * node that is down are excluded, and so are tasks that wait for a volume.
    */
   public static List<Task> users(State state, Volume volume) {
-    Node home = state.node(volume.home());
-    if (home == null) {
-      return List.of();
+    return usersOn(state, volume.home()).getOrDefault(volume.id(), List.of());
+  }
+
+  /** Returns the {@linkplain #users users} of all volumes on a node. */
+  public static Map<VolumeId, List<Task>> usersOn(State state, NodeId node) {
+    Node home = state.node(node);
+    Map<VolumeId, List<Task>> users = new HashMap<>();
+    for (Task task : home == null ? List.<Task>of() : state.tasksOn(node)) {
+      if (task.holdsNode()
+          && !task.state().isBefore(TaskState.ASSIGNED)
+          && (task.isDesiredAlive() || (home != null && home.status().state() != Node.NodeState.DOWN))
+          && !TaskWaits.isWaitingForVolume(task)) {
+        Stream.concat(names(state, task).stream(), ServerClaims.keptVolumes(state, task).stream())
+            .forEach(name -> users.computeIfAbsent(VolumeId.of(task.scope(), name, node), _ -> new ArrayList<>()).add(task));
+      }
     }
-    boolean down = home.status().state() == Node.NodeState.DOWN;
-    return state.tasksOn(home.id()).stream()
-        .filter(task -> task.scope().equals(volume.scope()))
-        .filter(task -> task.holdsNode() && !task.state().isBefore(TaskState.ASSIGNED))
-        .filter(task -> task.isDesiredAlive() || !down)
-        .filter(task -> !TaskWaits.isWaitingForVolume(task))
-        .filter(task -> names(state, task).contains(volume.name()))
-        .toList();
+    return users;
+  }
+
+  /** Returns the recorded volumes that a node can see, from the view of the whole swarm. */
+  public static Set<Held> on(State state, NodeId node) {
+    return state.volumes().stream()
+        .filter(volume -> Sites.shareAll(state, volume.home(), node))
+        .map(volume -> HeldVolumes.key(state, volume))
+        .collect(Collectors.toSet());
   }
 
   /**
-   * Deletes the record of a volume, so that the slots that used it can start on any node with an
-   * empty volume, unless another copy has diverged from it. The data on the node is not deleted.
+   * Deletes the record of a volume, so that its slots start with an empty volume on a node that has
+   * no copy. The files stay on their node.
    *
    * @throws ConflictException if a task uses the volume
    */
   public static void release(Transaction tx, Volume volume) {
-    requireUnused(tx, volume);
+    Transaction whole = Confinement.whole(tx);
+    requireUnused(whole, volume);
+    VolumeMarks.setFormerCopies(whole, volume.scope(), volume.name());
+    for (Volume alias : Sites.aliases(whole, volume)) {
+      if (VolumeCopies.of(whole, alias).presence() == CopyFacts.Presence.PRESENT) {
+        UnrecordedVolumes.set(whole, alias, true);
+      }
+      forget(whole, alias);
+    }
+  }
 
-    DivergedCopies.passOn(tx, volume);
+  /**
+   * Deletes the record of a volume, and orders its node to delete the files.
+   *
+   * @throws ConflictException if a task uses the volume, or if it is a bind folder
+   */
+  public static void delete(Transaction tx, Volume volume) {
+    if (EngineVolumeNames.isFolder(volume.name())) {
+      throw new ConflictException(
+          "the swarm never deletes the folder " + volume.name() + "; release its record, and delete the files on node " + volume.hostname());
+    }
+    Transaction whole = Confinement.whole(tx);
+    requireUnused(whole, volume);
+    if (whole.node(volume.home()) == null) {
+      VolumeMarks.setFormerCopies(whole, volume.scope(), volume.name()); // The machine may join again.
+    }
+    for (Volume alias : Sites.aliases(whole, volume)) {
+      PendingDeletions.add(whole, alias.home(), alias.scope(), alias.name());
+      forget(whole, alias);
+    }
+    UnrecordedVolumes.deleted(whole, volume);
+  }
+
+  static void forget(Transaction tx, Volume volume) {
     tx.delete(volume.id());
+    VolumeCopies.forgetIfReleased(tx, volume.id());
+  }
+
+  /** Forgets a former copy whose files or node are gone. The copy still needs acceptance if it returns. */
+  static void forgetIfGone(Transaction tx, Volume copy) {
+    if (copy.claims().isEmpty()
+        && (tx.node(copy.home()) == null || VolumeCopies.of(tx, copy).presence() == CopyFacts.Presence.MISSING)) {
+      VolumeMarks.setFormerCopies(tx, copy.scope(), copy.name());
+      forget(tx, copy);
+    }
   }
 
   /**
@@ -98,7 +168,7 @@ public final class VolumeCatalog {
    */
   public static void requireUnused(State state, Volume volume) {
     List<String> users =
-        users(state, volume).stream().map(state::nameOf).distinct().sorted().toList();
+        Sites.aliases(state, volume).stream().flatMap(alias -> users(state, alias).stream()).map(state::nameOf).distinct().sorted().toList();
     if (!users.isEmpty()) {
       throw new ConflictException(
           ConflictException.Kind.IN_USE,

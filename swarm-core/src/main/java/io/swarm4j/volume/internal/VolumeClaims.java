@@ -1,465 +1,346 @@
 package io.swarm4j.volume.internal;
 
 import io.swarm4j.agent.internal.CopyFacts;
+import io.swarm4j.model.Meta;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.Volume.Claim;
+import io.swarm4j.model.VolumeId;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import java.util.ArrayList;
+import io.swarm4j.store.internal.VolumeIndex;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Updates volume claims, which {@link ClaimLookup} reads. A claim records which volume holds the
- * data of one slot. A slot is the stable position of a replica in its service, such as {@code
- * web.2}. Each slot has one claim for each volume name that it mounts.
+ * Creates the records of volumes, and keeps their claims. A <em>claim</em> ties one slot to the
+ * record that it has used, or that was made for it. All methods need the state of the whole swarm.
  */
 public final class VolumeClaims {
   /**
-   * Limits how many slots of a job are listed in a volume's record of its users. A slot with this
-   * number or higher is not added to an existing volume. A job can have any number of slots, so the
-   * list would otherwise grow without bound.
+   * The number of claims from which a record stands for all further slots of its services. A job can
+   * have any number of slots, so the list would otherwise grow without bound.
    */
-  private static final int MAX_JOB_SLOTS_WITH_CLAIMS = 1_000;
+  private static final int MAX_CLAIMS = 100;
 
   private VolumeClaims() {}
 
-  /**
-   * Records the node of a newly assigned task as the location of each of its volumes that has no
-   * location yet. Tasks that share these volumes and are scheduled later then go to the same node.
-   */
-  public static void assigned(Transaction tx, Task task) {
-    // A task that will wait for one volume must not tie its other volumes to this node.
-    if (!StartConditions.awaitsDecision(tx, task)) {
-      record(tx, task, Occasion.ASSIGNED);
+  /** Checks whether a name can have a record, because its files are not known to be shared. */
+  static boolean canRecord(State state, VolumeName name) {
+    return name.canHaveRecord()
+        && (!VolumeMarks.isShared(state, name.scope(), name.source())
+            || (!name.isLabelled() && !current(state, name).isEmpty()));
+  }
+
+  /** Returns the record that a slot has claimed, or null. */
+  static @Nullable Volume own(State state, VolumeName name) {
+    for (Volume copy : state.in(name.scope()).volumesClaimed(name.source(), name.slot())) {
+      if (copy.claims().stream().anyMatch(name::isOfSlot)) {
+        return copy;
+      }
     }
-  }
-
-  /** Returns whether the task has started, and may therefore have written to its volumes. */
-  public static boolean hasStarted(Task task) {
-    return switch (task.state()) {
-      case STARTING, RUNNING, COMPLETE -> true;
-      case FAILED -> task.status().container() != null;
-      default -> false;
-    };
-  }
-
-  /** Returns whether the task has started, has not ended, and has not been ordered to stop. */
-  public static boolean isActive(Task task) {
-    return task.isDesiredAlive() && hasStarted(task) && !task.state().isTerminal();
-  }
-
-  /**
-   * Records on which node the volumes of a slot are located. This is the node of the slot's newest
-   * running task. If no task is running, it is the node of {@code seen}, unless a newer task of the
-   * slot has already started.
-   *
-   * @param seen a task of the slot that has just been reported as started, or null
-   */
-  public static void follow(Transaction tx, ServiceId service, SlotKey slot, @Nullable Task seen) {
-    List<Task> tasks = tx.tasksIn(service, slot);
-    Task user =
-        tasks.stream()
-            .filter(VolumeClaims::isActive)
-            .max(Comparator.comparingLong(Task::generation))
+    return name.isPerNode()
+        ? null
+        : VolumeIndex.named(state, name.scope(), name.source()).stream()
+            .filter(copy -> copy.claims().size() >= MAX_CLAIMS && copy.claims().stream().anyMatch(name::isOfService))
+            .findFirst()
             .orElse(null);
-    if (user == null
-        && seen != null
-        && tasks.stream()
-            .noneMatch(task -> task.generation() > seen.generation() && hasStarted(task))) {
-      user = seen;
-    }
-    if (user != null) {
-      boolean isNews = seen != null && seen.id().equals(user.id());
-      record(tx, user, isNews ? Occasion.STARTED : Occasion.RESUMED);
-    }
+  }
+
+  /** Returns the records of a name that any slot claims. */
+  static List<Volume> current(State state, VolumeName name) {
+    return name.source().contains("{{.Node.")
+        ? state.in(name.scope()).volumesClaimed(name.source(), name.slot())
+        : VolumeIndex.named(state, name.scope(), name.source()).stream().filter(copy -> !copy.claims().isEmpty()).toList();
+  }
+
+  /** Returns the record of a volume on a node, or a new record that is not stored yet. */
+  static Volume on(State state, String scope, String name, Node node) {
+    VolumeId id = VolumeId.of(scope, name, node.id());
+    Volume stored = state.volume(id);
+    return stored != null ? stored : new Volume(id, Meta.NEW.in(scope), name, node.id(), node.hostname(), List.of(), false);
+  }
+
+  /** Checks whether the leader has given a task to a node and told it to start. */
+  public static boolean isToldToStart(Task task) {
+    return task.isDesiredAlive()
+        && task.desiredState().isAfter(TaskState.READY)
+        && task.holdsNode()
+        && !task.state().isBefore(TaskState.ASSIGNED);
+  }
+
+  /** Checks whether a task is running or starting, and has not been ordered to stop. */
+  public static boolean isActive(Task task) {
+    return task.isDesiredAlive() && (task.state() == TaskState.STARTING || task.state() == TaskState.RUNNING);
+  }
+
+  /** Checks whether a task has had a container on a node. */
+  public static boolean hasRun(Task task) {
+    return task.nodeId() != null
+        && (task.status().container() != null || task.state() == TaskState.RUNNING || task.state() == TaskState.COMPLETE);
   }
 
   /**
-   * Records the node of a task that ran before the swarm stored volumes as their home, unless the
-   * task's slot has a home already.
+   * Records the volumes of a task that is told to start on a node which its {@link Home} admits. A
+   * slot that joins a record claims it only at its start, because it may never get to use it.
    */
-  public static void adopt(Transaction tx, Task task) {
-    record(tx, task, Occasion.ADOPTED);
-  }
-
-  /**
-   * Deletes the volumes of a removed node from the store, except those that a slot of a replicated
-   * service still uses. These are kept so that the slot's next task can report that it started
-   * without its data. The slots of global services disappear with the node, so their volumes are
-   * not kept.
-   */
-  public static void nodeRemoved(Transaction tx, NodeId node) {
-    for (Volume volume : on(tx, node)) {
-      List<Claim> left =
-          DataPolicies.counts(tx, volume, true)
-              ? volume.claims()
-              : DivergedCopies.passOn(tx, volume);
-      replaceClaims(tx, volume, left.stream().filter(VolumeClaims::canMove).toList());
-    }
-  }
-
-  static List<Volume> on(State state, NodeId node) {
-    return state.volumes().stream().filter(volume -> volume.home().equals(node)).toList();
-  }
-
-  /** Checks whether a claim can move to another node, which that of a global service cannot. */
-  static boolean canMove(Claim claim) {
-    return claim.slot() instanceof SlotKey.Numbered;
-  }
-
-  /**
-   * Marks the volumes of a node as {@linkplain Volume#awaited awaited}, before a disaster recovery
-   * removes that node from the swarm. The operator has not chosen to discard the data, so tasks
-   * that require it wait until the machine rejoins.
-   */
-  public static void expectReturn(Transaction tx, Node node) {
-    on(tx, node.id()).forEach(volume -> setHome(tx, volume, node, true));
-  }
-
-  /**
-   * Records the new host name of a node in its volumes, by which users and a rejoining machine find
-   * them.
-   */
-  public static void nodeRenamed(Transaction tx, Node node) {
-    on(tx, node.id()).forEach(volume -> setHome(tx, volume, node, volume.awaited()));
-  }
-
-  private static void setHome(Transaction tx, Volume copy, Node node, boolean awaited) {
-    tx.put(
-        new Volume(
-            copy.id(),
-            copy.meta(),
-            copy.name(),
-            node.id(),
-            node.hostname(),
-            copy.claims(),
-            awaited));
-  }
-
-  /**
-   * Transfers a volume and the claims of its numbered slots to {@code node}, which is the volume's
-   * machine after it has rejoined under a new node id.
-   */
-  static void moveHome(Transaction tx, Volume volume, Node node) {
-    Volume here = ClaimLookup.on(tx, volume.scope(), volume.name(), node);
-    Stream<Claim> moved = volume.claims().stream().filter(VolumeClaims::canMove);
-    CopyFacts facts = VolumeCopies.of(tx, volume);
-    tx.delete(volume.id());
-    tx.put(here.withClaims(Stream.concat(here.claims().stream(), moved).toList()));
-    VolumeCopies.update(
-        tx,
-        here,
-        former -> facts.withSince(tx.revision()).withPresence(CopyFacts.Presence.PRESENT));
-  }
-
-  /**
-   * The event that causes the location of a task's volumes to be recorded. The event determines
-   * whether a location on another node is overwritten.
-   */
-  private enum Occasion {
-    /**
-     * The task was assigned to a node, but may never start there. If the swarm has already recorded
-     * another node as the location of the task's volume, that location is kept.
-     */
-    ASSIGNED,
-    /**
-     * The task has started, so the store records the task's node as the location of its volumes.
-     */
-    STARTED,
-    /**
-     * The task is still running, but a newer task of the same replica has finished. The replica's
-     * volumes are recorded as being on the running task's node again.
-     */
-    RESUMED,
-    /**
-     * The task ran before the swarm began to track the locations of volumes. The location of its
-     * volume is recorded only if its slot has no recorded volume yet.
-     */
-    ADOPTED
-  }
-
-  /**
-   * Stores in the swarm's state that the task's volumes are on the task's node. Volumes that no
-   * later task can reuse are skipped.
-   */
-  private static void record(Transaction tx, Task task, Occasion occasion) {
-    Node node = task.nodeId() == null ? null : tx.node(task.nodeId());
-    if (node == null) {
+  public static void bind(Transaction tx, Task task) {
+    Node node = nodeOf(tx, task);
+    if (node == null || !isToldToStart(task)) {
       return;
     }
     for (VolumeName name : VolumeName.of(tx, task)) {
-      if (name.isLabelled()) {
-        LabelledVolumes.note(tx, task, name);
-      }
-      if (!name.hasHome(tx, DataPolicies.isRequired(tx, task))) {
-        if (name.hasDevice() || name.isLabelled()) {
-          forgetHome(tx, name);
+      if (canRecord(tx, name) && (name.isPerNode() || !isRecordedOn(tx, name, node))) {
+        Volume own = own(tx, name);
+        boolean mayClaim =
+            own == null
+                ? !name.isFolder() || current(tx, name).stream().anyMatch(copy -> isAt(tx, copy, name, node))
+                : isAt(tx, own, name, node);
+        if (mayClaim) {
+          claim(tx, task, node, name);
         }
-      } else if (name.outlivesTask() && (!name.isLabelled() || LabelledVolumes.areReported(task))) {
-        record(tx, task, node, name, occasion);
       }
     }
+  }
+
+  static boolean isRecordedOn(State state, VolumeName name, Node node) {
+    return !on(state, name.scope(), name.on(node, null), node).claims().isEmpty();
+  }
+
+  private static boolean isAt(State state, Volume copy, VolumeName name, Node node) {
+    return Sites.of(state, copy, name.spec()).equals(Sites.of(node, name.spec(), name.scope()));
+  }
+
+  private static @Nullable Node nodeOf(State state, Task task) {
+    return task.nodeId() == null ? null : state.node(task.nodeId());
   }
 
   /**
-   * Gives the labelled volumes of a slot their homes, in a state that an earlier version has
-   * stored. That version let the slot's tasks move freely, so a claim from the time before the
-   * label may point to outdated data. The newest task that has run decides.
-   */
-  public static void adoptLabelled(Transaction tx, ServiceId service, SlotKey slot) {
-    Task newest =
-        tx.tasksIn(service, slot).stream()
-            .filter(task -> task.status().container() != null)
-            .max(Comparator.comparingLong(Task::generation))
-            .orElse(null);
-    if (newest == null || !FenceLabels.isSingleWriter(tx.specOf(newest))) {
-      return;
-    }
-    for (VolumeName name : VolumeName.of(service, tx.specOf(newest), slot)) {
-      Volume own = ClaimLookup.own(tx, name);
-      if (name.isLabelled() && own != null && !own.home().equals(newest.nodeId())) {
-        forgetHome(tx, name);
-      }
-    }
-    record(tx, newest, Occasion.ADOPTED);
-  }
-
-  /** Removes a slot's claim on a volume, and the volume's record if no other slot uses it. */
-  private static void forgetHome(Transaction tx, VolumeName name) {
-    Volume own = ClaimLookup.own(tx, name);
-    if (own != null && own.claims().size() == 1) {
-      tx.delete(own.id());
-    } else if (own != null) {
-      removeClaim(tx, own, ClaimLookup.claim(own, name));
-    }
-  }
-
-  private static void record(
-      Transaction tx, Task task, Node node, VolumeName name, Occasion occasion) {
-    Volume own = ClaimLookup.own(tx, name);
-    boolean required = DataPolicies.isRequired(tx, task);
-    boolean atHome = own != null && own.home().equals(node.id());
-    if (atHome && occasion != Occasion.STARTED) {
-      return;
-    }
-    SlotData found = SlotData.of(tx, name, required);
-    Volume followed = occasion == Occasion.ADOPTED ? null : FollowedData.toJoin(tx, name);
-    if (followed != null && followed.home().equals(node.id()) && !followed.equals(found.best())) {
-      if (occasion == Occasion.STARTED && name.isWritten()) {
-        VolumeCopies.written(tx, followed);
-      }
-      return;
-    } else if (own == null && isGuest(tx, task, node, name, occasion)) {
-      return;
-    }
-    Volume data =
-        occasion == Occasion.ADOPTED || (own != null && tx.node(own.home()) == null)
-            ? own
-            : found.best();
-    if (data == null && occasion != Occasion.ADOPTED && required) {
-      Volume other = ClaimLookup.ofOtherSlot(tx, name, true);
-      data = other != null && SlotData.binds(tx, name, other) ? other : null;
-    }
-    if (followed != null
-        && !followed.home().equals(node.id())
-        && (data == null || !data.home().equals(node.id()))) {
-      data = followed;
-    }
-    boolean away = data != null && !data.home().equals(node.id());
-    boolean doubtful =
-        occasion != Occasion.ADOPTED && name.isPlain() && found.obstacle(tx, node.id()) != null;
-    boolean moves = occasion == Occasion.STARTED || occasion == Occasion.RESUMED;
-    // A task's end may be reported late, and then says nothing about the current copy.
-    boolean yields =
-        task.state().isTerminal() || (!atHome && (required || occasion == Occasion.RESUMED));
-    if (((away || doubtful) && !moves) || (own != null && yields && isChosenAfter(tx, own, task))) {
-      return;
-    }
-    if (!atHome) {
-      if (own != null) {
-        removeClaim(tx, own, ClaimLookup.claim(own, name));
-      }
-      addClaim(
-          tx,
-          task,
-          node,
-          name,
-          away && occasion == Occasion.STARTED && name.hasHome(tx, false) ? data : null);
-      if (own != null
-          && required
-          && !name.follows()
-          && VolumeCopies.of(tx, own).recovered() > 0
-          && tx.node(own.home()) != null) {
-        DivergedCopies.mark(tx, own, task); // The other node has registered during the start.
-      }
-    }
-    Volume here = ClaimLookup.own(tx, name);
-    if (here != null && occasion == Occasion.STARTED) {
-      started(tx, task, name, here, doubtful, required);
-    }
-  }
-
-  /**
-   * Checks whether a task uses a recorded copy only because it has followed a writer to that node.
-   * A claim would tie the slot to the node, and would attract the writer's slot of the same number.
-   */
-  private static boolean isGuest(
-      State state, Task task, Node node, VolumeName name, Occasion occasion) {
-    if (!name.follows() || occasion == Occasion.ADOPTED) {
-      return false;
-    }
-    Volume here = ClaimLookup.on(state, task.scope(), name.source(), node);
-    return occasion == Occasion.RESUMED
-        ? !here.claims().isEmpty()
-        : !here.claims().isEmpty()
-            && !name.isWritten()
-            && node.id().equals(FollowedData.node(state, task))
-            && VolumeName.of(task.serviceId(), name.spec(), task.slot()).stream()
-                .allMatch(each ->
-                    SlotData.of(state, each, DataPolicies.isRequired(state, task)).copies().stream()
-                        .noneMatch(copy -> copy.home().equals(node.id())));
-  }
-
-  /** Checks whether a user or a recovery has chosen a copy since the task was created. */
-  private static boolean isChosenAfter(State state, Volume copy, Task task) {
-    CopyFacts facts = VolumeCopies.of(state, copy);
-    return Math.max(facts.accepted(), facts.recovered()) > task.generation();
-  }
-
-  /**
-   * Records that a slot uses a volume on the task's node.
+   * Records what the first report of a task's container shows.
    *
-   * @param left the copy with the data that the task has left behind, or null
+   * @param since the revision after which the task may have started
    */
-  private static void addClaim(
-      Transaction tx, Task task, Node node, VolumeName name, @Nullable Volume left) {
-    Volume here = ClaimLookup.on(tx, task.scope(), name.forTask(task, node), node);
+  public static void started(Transaction tx, Task task, long since) {
+    started(tx, task, task.isDesiredAlive(), since);
+  }
+
+  /** Records the volumes of a task that is known to be the last one that its slot has run. */
+  public static void ranLast(Transaction tx, Task task) {
+    started(tx, task, true, -1);
+  }
+
+  private static void started(Transaction tx, Task task, boolean isLatest, long since) {
+    Node node = nodeOf(tx, task);
+    if (node == null) {
+      return;
+    }
+    Set<String> local = localTargets(task);
+    for (VolumeName name : VolumeName.of(tx, task)) {
+      if (name.isFolder() || (local == null && name.canHaveRecord())) {
+        continue;
+      }
+      Volume here = tx.volume(VolumeId.of(name.scope(), name.on(node, null), node.id()));
+      if (!name.canHaveRecord()) {
+        Stream.ofNullable(own(tx, name)).forEach(former -> VolumeCatalog.forget(tx, former));
+      } else if (name.mounts().stream().noneMatch(mount -> Objects.requireNonNull(local).contains(FenceLabels.normalized(mount.target())))) {
+        VolumeMarks.setShared(tx, name.scope(), name.source());
+        if (here != null) {
+          VolumeCatalog.forget(tx, here);
+        }
+      } else if (name.isLabelled()) {
+        VolumeMarks.forgetShared(tx, name.scope(), name.source());
+      }
+    }
+    if (isLatest) {
+      use(tx, task);
+    }
+    for (VolumeName name : local == null ? List.<VolumeName>of() : VolumeName.of(tx, task)) {
+      Volume here = name.isFolder() ? null : tx.volume(VolumeId.of(name.scope(), name.on(node, null), node.id()));
+      // A late report says nothing about a record that was made after the task was given up.
+      if (here != null && since >= 0 && (isLatest || VolumeCopies.of(tx, here).since() <= since)) {
+        VolumeCopies.setCreated(tx, here);
+      }
+    }
+  }
+
+  /** Returns the targets of the volumes that a task's node has found to be local, or null. */
+  private static @Nullable Set<String> localTargets(Task task) {
+    TaskStatus.ContainerStatus container = task.status().container();
+    List<String> targets = container == null ? null : container.localVolumes();
+    return targets == null ? null : targets.stream().map(FenceLabels::normalized).collect(Collectors.toSet());
+  }
+
+  /** Ties a slot to the volumes of its newest active task, if it has one. */
+  public static void follow(Transaction tx, ServiceId service, SlotKey slot) {
+    tx.tasksIn(service, slot).stream()
+        .filter(VolumeClaims::isActive)
+        .max(Comparator.comparingLong(Task::generation))
+        .ifPresent(task -> use(tx, task));
+  }
+
+  /** Ties the slot of a task that is about to start to the records on its node, unless it has others. */
+  public static void claimRecorded(Transaction tx, Task task) {
+    Node node = nodeOf(tx, task);
+    for (VolumeName name : VolumeName.of(tx, task)) {
+      if (node != null && canRecord(tx, name) && own(tx, name) == null && isRecordedOn(tx, name, node)) {
+        claim(tx, task, node, name);
+      }
+    }
+  }
+
+  /** Ties a task's slot to the volumes on the task's node. */
+  private static void use(Transaction tx, Task task) {
+    Node node = nodeOf(tx, task);
+    for (VolumeName name : VolumeName.of(tx, task)) {
+      if (node != null && canRecord(tx, name) && (!name.isFolder() || isRecordedOn(tx, name, node))) {
+        claim(tx, task, node, name);
+      }
+    }
+  }
+
+  /**
+   * Ties a slot without a claim to the copy that an earlier task of it has used.
+   *
+   * @param creates whether to create a missing record, which only a migration may do
+   */
+  public static void adopt(Transaction tx, Task task, boolean creates) {
+    Node node = nodeOf(tx, task);
+    for (VolumeName name : VolumeName.of(tx, task)) {
+      if (node != null
+          && !name.isFolder()
+          && canRecord(tx, name)
+          && own(tx, name) == null
+          && (creates || (isRecordedOn(tx, name, node) && isOlder(on(tx, name.scope(), name.on(node, null), node), task)))) {
+        claim(tx, task, node, name);
+      }
+    }
+  }
+
+  private static boolean isOlder(Volume copy, Task task) {
+    return !copy.meta().createdAt().isAfter(task.meta().updatedAt());
+  }
+
+  /**
+   * Takes back the claims that were made for a task which has not started. If no other slot claims
+   * such a record, it is deleted only if {@code unbinds} is true and its volume was never created.
+   */
+  public static void withdraw(Transaction tx, Task task, boolean unbinds) {
+    for (VolumeName name : VolumeName.of(tx, task)) {
+      Volume own = own(tx, name);
+      CopyFacts facts = own == null ? null : VolumeCopies.of(tx, own);
+      if (own == null || facts == null || facts.since() < task.generation() || facts.accepted() > 0) {
+        continue;
+      }
+      if (!own.claims().stream().allMatch(name::isOfSlot)) {
+        removeClaims(tx, own, name::isOfSlot);
+      } else if (unbinds && facts.presence() == CopyFacts.Presence.UNSEEN && VolumeCatalog.users(tx, own).isEmpty()) {
+        VolumeCatalog.forget(tx, own);
+      }
+    }
+  }
+
+  /** Ties a slot to the copy on a node, and takes its claim from any other copy. */
+  static Volume claim(Transaction tx, @Nullable Task task, Node node, VolumeName name) {
+    Volume own = own(tx, name);
+    if (own != null && own.home().equals(node.id())) {
+      return own;
+    }
+    Volume here = on(tx, name.scope(), name.on(node, null), node);
     if (here.claims().isEmpty()) {
-      VolumeCopies.update(tx, here, former -> renewed(tx, former, name));
-    } else if (name.spec().mode().isJob()
-        && task.slot() instanceof SlotKey.Numbered slot
-        && slot.number() >= MAX_JOB_SLOTS_WITH_CLAIMS) {
-      return;
-    } else if (!VolumeCopies.writers(tx, here).contains(VolumeCopies.number(task.slot()))) {
-      VolumeCopies.update(tx, here, facts -> facts.notOutdated(VolumeCopies.number(task.slot())));
+      VolumeCopies.begin(tx, here, name, current(tx, name).stream().filter(copy -> isAt(tx, copy, name, node)).findFirst().orElse(null));
     }
-    if (name.isWritten() && !VolumeCopies.isData(tx, here)) {
-      // The data begins now, so the writer does not wait if the readers' copy has gone missing.
-      CopyFacts begun = VolumeCopies.of(tx, here).withSince(tx.revision()).withBorn(tx.now());
-      VolumeCopies.update(tx, here, former -> begun.withPresence(CopyFacts.Presence.UNSEEN));
+    String left = own == null || task == null || isAt(tx, own, name, node) ? "" : own.hostname();
+    Claim claim =
+        new Claim(name.service().name(), name.slot(), name.source(), task == null || left.isEmpty() ? null : task.id(), left);
+    Volume claimed = tx.put(here.withClaims(Stream.concat(here.claims().stream(), Stream.of(claim)).toList()));
+    VolumeCopies.use(tx, claimed, name);
+    if (own != null) {
+      removeClaims(tx, own, name::isOfSlot);
     }
-    List<Claim> claims = new ArrayList<>(here.claims());
-    claims.add(
-        new Claim(
-            name.spec().name(),
-            task.slot(),
-            name.source(),
-            left == null ? null : task.id(),
-            left == null ? "" : left.hostname()));
-    VolumeCopies.use(tx, tx.put(here.withClaims(claims)), name, DataPolicies.isRequired(tx, task));
+    return claimed;
   }
 
-  /**
-   * Returns the facts of a copy that no slot has used until now. A reader or a job does not take
-   * over the data that other services have left there, so their use stays known.
-   */
-  private static CopyFacts renewed(Transaction tx, CopyFacts former, VolumeName name) {
-    Map<String, CopyFacts.Use> left = new TreeMap<>();
-    if (name.follows() && !former.isLost()) {
-      left.putAll(former.users());
-      left.values().removeIf(use -> !use.writes());
-      left.keySet().removeIf(name.spec().name()::equalsIgnoreCase);
-      left.replaceAll((service, use) -> new CopyFacts.Use(true, false));
-    }
-    return CopyFacts.of(tx.revision(), tx.now())
-        .withUsers(left)
-        .withDoubts(former.divergences())
-        .withLabels(left.isEmpty() ? Map.of() : former.labels());
-  }
-
-  private static void removeClaim(Transaction tx, Volume volume, @Nullable Claim claim) {
-    replaceClaims(
-        tx, volume, volume.claims().stream().filter(other -> !other.equals(claim)).toList());
-  }
-
-  /**
-   * Records a task's start on a copy. A writer that only prefers its data makes a doubtful copy the
-   * current one, and so outdates the copies that no existing service writes to.
-   */
-  private static void started(
-      Transaction tx, Task task, VolumeName name, Volume here, boolean doubtful, boolean required) {
-    if (doubtful) {
-      VolumeCopies.startedWithout(tx, here, List.of(task.id()));
-    }
-    if (!name.isWritten()) {
+  /** Removes claims from a record. A record without claims stays as a former copy, if it is one. */
+  static void removeClaims(Transaction tx, Volume copy, Predicate<Claim> removed) {
+    Volume rest = tx.put(copy.withClaims(copy.claims().stream().filter(removed.negate()).toList()));
+    if (!rest.claims().isEmpty()) {
       return;
     }
-    VolumeCopies.written(tx, here);
-    if (!doubtful || required) {
-      return;
-    }
-    Claim claim = Objects.requireNonNull(ClaimLookup.claim(here, name));
-    List<Volume> shared = ClaimLookup.shared(tx, name, false);
-    if (shared.stream().allMatch(copy -> decidesAbout(tx, copy, claim))) {
-      VolumeCopies.doubt(tx, here, VolumeCopies.number(claim.slot()), null);
-      shared.stream()
-          .filter(other -> !other.id().equals(here.id()))
-          .forEach(other -> outdate(tx, other, claim));
+    if (Sites.aliases(tx, rest).stream().anyMatch(alias -> !alias.claims().isEmpty())) {
+      VolumeCatalog.forget(tx, rest);
+    } else {
+      VolumeCatalog.forgetIfGone(tx, rest);
     }
   }
 
-  /** Checks whether a claim can outdate a copy. A job does not decide about a service's data. */
-  private static boolean decidesAbout(State state, Volume copy, Claim claim) {
-    return !ClaimLookup.isOfJob(state, copy, claim)
-        || inSlot(ClaimLookup.ofServices(state, copy), claim).findAny().isEmpty();
-  }
-
-  /** Outdates a copy for a writer that is now elsewhere, unless an existing service keeps it. */
-  static void outdate(Transaction tx, Volume copy, Claim moved) {
-    List<Claim> writers = inSlot(ClaimLookup.ofServices(tx, copy), moved).toList();
-    // Jobs keep a copy only if no other service has written there.
-    if (decidesAbout(tx, copy, moved)
-        && (writers.isEmpty() ? inSlot(copy.claims(), moved) : writers.stream())
-            .filter(VolumeCopies.of(tx, copy)::isWriter)
-            .allMatch(claim -> tx.in(copy.scope()).serviceNamed(claim.service()) == null)) {
-      VolumeCopies.update(tx, copy, facts -> facts.outdated(VolumeCopies.number(moved.slot())));
+  /** Passes the records of a removed node to a node that shares its volumes, if there is one. */
+  public static void nodeRemoved(Transaction tx, Node node) {
+    for (Volume copy : on(tx, node.id())) {
+      ServiceSpec spec =
+          copy.claims().stream()
+              .flatMap(claim -> Stream.ofNullable(tx.in(copy.scope()).serviceNamed(claim.service())))
+              .map(Service::spec)
+              .findFirst()
+              .orElse(null);
+      Function<Node, String> site = each -> spec == null ? Sites.of(each) : Sites.of(each, spec, copy.scope());
+      tx.nodes().stream()
+          .filter(peer -> site.apply(peer).equals(site.apply(node)))
+          .findFirst()
+          .ifPresentOrElse(peer -> moveHome(tx, copy, peer), () -> VolumeCatalog.forgetIfGone(tx, copy));
     }
   }
 
-  private static Stream<Claim> inSlot(List<Claim> claims, Claim other) {
-    int slot = VolumeCopies.number(other.slot());
-    return claims.stream().filter(claim -> VolumeCopies.number(claim.slot()) == slot);
+  private static List<Volume> on(State state, NodeId node) {
+    return state.volumes().stream().filter(copy -> copy.home().equals(node)).toList();
   }
 
-  /**
-   * Stores a new list of claims for a volume. Each claim records a replica of a service that uses
-   * the volume. A volume without claims normally stays in the store, because its node still has the
-   * data. Such a volume is deleted only if that node has been removed.
-   */
-  static void replaceClaims(Transaction tx, Volume volume, List<Claim> claims) {
-    if (claims.isEmpty() && tx.node(volume.home()) == null) {
-      tx.delete(volume.id());
-    } else if (!claims.equals(volume.claims())) {
-      tx.put(volume.withClaims(claims));
+  /** Records the new host name of a node in its records, by which users and a rejoining machine find them. */
+  public static void nodeRenamed(Transaction tx, Node node) {
+    for (Volume copy : on(tx, node.id())) {
+      tx.put(new Volume(copy.id(), copy.meta(), copy.name(), node.id(), node.hostname(), copy.claims(), false));
     }
   }
 
-  /** Returns whether the task has had a container on a node. */
-  public static boolean hasRun(Task task) {
-    return task.nodeId() != null
-        && (task.status().container() != null || task.state().isAfter(TaskState.STARTING));
+  /** Passes a record to another node that has the same files. */
+  static void moveHome(Transaction tx, Volume copy, Node node) {
+    Volume here = on(tx, copy.scope(), copy.name(), node);
+    Stream<Claim> moved =
+        copy.claims().stream()
+            .map(claim ->
+                claim.slot() instanceof SlotKey.OnNode
+                    ? new Claim(claim.service(), new SlotKey.OnNode(node.id()), claim.source(), null, "")
+                    : claim);
+    CopyFacts facts = VolumeCopies.of(tx, copy);
+    VolumeCatalog.forget(tx, copy);
+    tx.put(here.withClaims(Stream.concat(here.claims().stream(), moved).distinct().toList()));
+    VolumeCopies.update(tx, here, _ -> facts.withSince(tx.revision()));
+  }
+
+  /** Returns when the oldest required data that only this slot has was recorded, or the end of time. */
+  public static Instant age(State state, Service service, SlotKey slot) {
+    return VolumeName.of(service, service.spec(), slot).stream()
+        .filter(name -> canRecord(state, name) && !DataPolicies.isCache(state, name))
+        .flatMap(name -> Stream.ofNullable(own(state, name)))
+        .filter(copy -> copy.claims().stream().filter(claim -> claim.service().equalsIgnoreCase(service.name())).limit(2).count() == 1)
+        .map(copy -> VolumeCopies.of(state, copy).born())
+        .min(Comparator.naturalOrder())
+        .orElse(Instant.MAX);
   }
 }

@@ -1,205 +1,101 @@
 package io.swarm4j.volume.internal;
 
 import io.swarm4j.agent.internal.CopyFacts;
-import io.swarm4j.agent.internal.CopyFacts.Doubt;
 import io.swarm4j.agent.internal.CopyFacts.Presence;
 import io.swarm4j.agent.internal.CopyFacts.Use;
 import io.swarm4j.agent.internal.VolumeReport;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoredRecord;
-import io.swarm4j.model.TaskId;
 import io.swarm4j.model.Volume;
-import io.swarm4j.model.Volume.Claim;
 import io.swarm4j.model.VolumeId;
-import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.internal.LostRevisions;
 import io.swarm4j.store.internal.RecordFormat;
 import io.swarm4j.store.internal.RecordKind;
+import io.swarm4j.store.internal.VolumeIndex;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stores the {@link CopyFacts} of each volume. A volume without stored facts counts as a copy whose
- * age is unknown. This class is stateless.
- */
+/** Stores the {@link CopyFacts} of each record. This class is stateless. */
 public final class VolumeCopies {
   static final RecordKind<CopyFacts> RECORDS =
-      RecordKind.of(StoredRecord.RESERVED + "volume-copy", RecordFormat.encoded(CopyFacts.class))
-          .fromAnyScope();
+      RecordKind.of(StoredRecord.RESERVED + "volume-copy", RecordFormat.encoded(CopyFacts.class)).fromAnyScope();
 
   private VolumeCopies() {}
 
-  /** Checks whether a change concerns the facts of a copy. */
-  public static boolean isOfFacts(Change change) {
-    return RECORDS.includes(change.latest());
+  public static CopyFacts of(State state, Volume copy) {
+    StoredRecord record = RECORDS.find(state, copy.id());
+    return record == null ? CopyFacts.of(0, copy.meta().createdAt()) : RECORDS.read(record);
   }
 
-  public static CopyFacts of(State state, Volume volume) {
-    StoredRecord record = RECORDS.find(state, volume.id());
-    return record == null ? CopyFacts.of(0, volume.meta().createdAt()) : RECORDS.read(record);
-  }
-
-  /** Checks whether the facts of a copy have been stored, and have not changed after a revision. */
-  static boolean areAsOf(State state, Volume volume, long revision) {
-    StoredRecord record = RECORDS.find(state, volume.id());
-    return record != null && record.meta().version() <= revision;
-  }
-
-  static void update(Transaction tx, Volume volume, UnaryOperator<CopyFacts> change) {
-    CopyFacts before = of(tx, volume);
+  static void update(Transaction tx, Volume copy, UnaryOperator<CopyFacts> change) {
+    CopyFacts before = of(tx, copy);
     CopyFacts after = change.apply(before);
     if (!after.equals(before)) {
-      RECORDS.put(tx, volume.id(), after);
+      RECORDS.put(tx, copy.id(), after);
     }
   }
 
   /**
-   * Returns the number by which the slots of different services share data. The first slot of a job
-   * counts as 1, and the slot of a global service as 0.
+   * Stores the facts of a record that gets its first claim.
+   *
+   * @param alias a record of another node for the same files, or null
    */
-  static int number(SlotKey slot) {
-    return slot instanceof SlotKey.Numbered numbered ? Math.max(1, numbered.number()) : 0;
-  }
-
-  static String name(Volume copy) {
-    return "the copy of volume " + copy.name() + " on node " + copy.hostname();
-  }
-
-  /** Returns the numbers of the slots that have written to a copy. */
-  static Set<Integer> writers(State state, Volume volume) {
-    return writers(volume.claims(), of(state, volume));
-  }
-
-  static Set<Integer> writers(List<Claim> claims, CopyFacts facts) {
-    return claims.stream()
-        .filter(facts::isWriter)
-        .map(claim -> number(claim.slot()))
-        .filter(number -> number > 0)
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  /**
-   * Checks whether a copy counts as data, because a slot may have written to it or a user has
-   * accepted it.
-   */
-  static boolean isData(State state, Volume volume) {
-    CopyFacts facts = of(state, volume);
-    return facts.accepted() > 0 || !facts.isOnlyRead(volume.claims());
-  }
-
-  /** Sets the doubt about a slot's data in a copy, or removes it if {@code doubt} is null. */
-  static void doubt(Transaction tx, Volume volume, int slot, @Nullable Doubt doubt) {
-    update(
-        tx,
-        volume,
-        facts -> {
-          Map<Integer, Doubt> doubts = new TreeMap<>(facts.doubts());
-          doubts.compute(slot, (same, former) -> doubt);
-          return facts.withDoubts(doubts);
-        });
+  static void begin(Transaction tx, Volume copy, VolumeName name, @Nullable Volume alias) {
+    CopyFacts facts =
+        alias == null
+            ? CopyFacts.of(tx.revision(), tx.now()).withLabels(name.mounts().getFirst().labels())
+            : of(tx, alias);
+    RECORDS.put(tx, copy.id(), facts);
   }
 
   /** Records how a service mounts a copy. */
-  static void use(Transaction tx, Volume volume, VolumeName name, boolean required) {
-    update(
-        tx,
-        volume,
-        facts -> {
-          Map<String, Use> users = new TreeMap<>(facts.users());
-          users.merge(
-              name.spec().name().toLowerCase(Locale.ROOT),
-              new Use(name.isWritten(), required),
-              (former, now) -> new Use(former.writes() || now.writes(), required));
-          return facts
-              .withUsers(users)
-              .withLabels(
-                  facts.users().isEmpty()
-                      ? name.mounts().findFirst().orElseThrow().labels()
-                      : facts.labels());
-        });
+  static void use(Transaction tx, Volume copy, VolumeName name) {
+    use(tx, copy, name.service(), name.isWritten());
   }
 
-  /** Records the current policies of services in their volumes, where they outlast the services. */
-  public static void followPolicies(Transaction tx, List<Volume> volumes) {
-    for (Volume volume : volumes) {
-      for (Claim claim : volume.claims()) {
-        Service service = tx.in(volume.scope()).serviceNamed(claim.service());
-        if (service != null) {
-          boolean required = DataPolicies.isRequired(tx, service.id(), service.spec());
-          VolumeName.of(service.id(), service.spec(), claim.slot()).stream()
-              .filter(name -> name.source().equals(claim.source()))
-              .forEach(name -> use(tx, volume, name, required));
-        }
-      }
+  private static void use(Transaction tx, Volume copy, Service service, boolean writes) {
+    update(tx, copy, facts -> {
+      Map<String, Use> users = new TreeMap<>(facts.users());
+      users.merge(
+          service.name().toLowerCase(Locale.ROOT),
+          new Use(writes, DataPolicies.isRequired(tx, service)),
+          (former, now) -> new Use(former.writes() || now.writes(), now.requires()));
+      return facts.withUsers(users);
+    });
+  }
+
+  /** Records the current policy of a service in its records, where it outlasts the service. */
+  public static void followPolicy(Transaction tx, Service service) {
+    for (Volume copy : VolumeIndex.claimedBy(tx, service.scope(), service.name())) {
+      use(tx, copy, service, !of(tx, copy).users().containsKey(service.name().toLowerCase(Locale.ROOT)));
     }
   }
 
-  /** Records that tasks have started on a copy without their data, and forgets deleted tasks. */
-  static void startedWithout(Transaction tx, Volume volume, List<TaskId> tasks) {
-    update(
-        tx,
-        volume,
-        facts ->
-            facts.withStartedWithout(
-                Stream.concat(facts.startedWithout().stream(), tasks.stream())
-                    .distinct()
-                    .filter(task -> tx.task(task) != null)
-                    .toList()));
+  /** Records that a volume exists, so that its node must never create it again. */
+  static void setCreated(Transaction tx, Volume copy) {
+    // A name with the placeholder for a secret or a config cannot be looked up.
+    if (!copy.name().contains("{{")) {
+      update(tx, copy, facts -> facts.presence() == Presence.REPLACED ? facts : facts.withPresence(Presence.PRESENT));
+    }
   }
 
-  /**
-   * Stores what a node has found. An unused copy is forgotten once it is gone, unless it has
-   * diverged.
-   */
+  /** Stores what a node has found in its list of volumes. */
   public static void report(Transaction tx, NodeId node, VolumeReport report) {
-
     report.answers().forEach(answer -> VolumeProbes.answer(tx, node, answer));
     for (VolumeReport.Sighting sighting : report.sightings()) {
       String scope = HeldVolumes.scopeName(tx, sighting.volume());
-      Volume volume =
-          scope == null ? null : tx.volume(VolumeId.of(scope, sighting.volume().name(), node));
-      if (volume == null || of(tx, volume).since() != sighting.since()) {
-        continue;
-      }
-      if (sighting.presence() == Presence.MISSING
-          && volume.claims().isEmpty()
-          && of(tx, volume).divergences().isEmpty()) {
-        tx.delete(volume.id());
-      } else {
-        update(
-            tx,
-            volume,
-            facts ->
-                facts
-                    .withPresence(sighting.presence())
-                    .withBorn(wasGivenUp(tx, facts, sighting) ? tx.now() : facts.born()));
-        startedWithout(tx, volume, sighting.startedWithout());
+      Volume copy = scope == null ? null : tx.volume(VolumeId.of(scope, sighting.volume().name(), node));
+      if (copy != null && of(tx, copy).since() == sighting.since()) {
+        update(tx, copy, facts -> facts.withPresence(sighting.presence()));
+        VolumeCatalog.forgetIfGone(tx, copy);
       }
     }
-  }
-
-  /**
-   * Checks whether a user has removed a volume at its node, or its writers have started without it.
-   */
-  private static boolean wasGivenUp(State state, CopyFacts facts, VolumeReport.Sighting sighting) {
-    return sighting.presence() == Presence.UNSEEN
-        ? facts.presence() != Presence.UNSEEN
-        : sighting.presence() == Presence.PRESENT
-            && sighting.startedWithout().stream()
-                .anyMatch(
-                    task -> state.task(task) != null && !facts.startedWithout().contains(task));
   }
 
   /** Deletes the facts of a volume unless the volume is recorded. */
@@ -211,13 +107,7 @@ public final class VolumeCopies {
 
   /** Deletes the records that a previous leader or an interrupted request has left behind. */
   public static void tidy(Transaction tx) {
-    List.copyOf(RECORDS.all(tx))
-        .forEach(record -> forgetIfReleased(tx, VolumeId.parse(record.name())));
+    List.copyOf(RECORDS.all(tx)).forEach(record -> forgetIfReleased(tx, VolumeId.parse(record.name())));
     VolumeProbes.forgetAll(tx);
-  }
-
-  /** Records that a task writes to a copy, and cannot have known what the lost revisions said. */
-  static void written(Transaction tx, Volume copy) {
-    update(tx, copy, facts -> facts.withWrittenAfter(LostRevisions.of(tx).gaps()));
   }
 }

@@ -1,156 +1,139 @@
 package io.swarm4j.volume.internal;
 
 import io.swarm4j.agent.internal.CopyFacts;
-import io.swarm4j.agent.internal.CopyFacts.Presence;
-import io.swarm4j.agent.internal.VolumeNeeds;
+import io.swarm4j.agent.internal.DataRemedies;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
-import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.LostRevisions;
+import io.swarm4j.store.internal.VolumeIndex;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Describes missing, outdated and unused data, for {@code explain} and the doctor. */
+/** Describes the tasks that wait for their data, for the log, {@code explain} and the doctor. */
 public final class VolumeFindings {
   private VolumeFindings() {}
 
-  /**
-   * Returns the problems of all volumes whose data is required, from the state of the whole swarm.
-   */
+  /** Returns the problems of all volumes and their tasks, from the state of the whole swarm. */
   public static List<String> all(State state) {
-    List<String> found = new ArrayList<>();
-    for (Volume volume : state.volumes()) {
-      if (VolumeCopies.of(state, volume).isRequired()) {
-        of(state, volume).forEach(problem -> found.add(prefix(volume.scope()) + problem));
-      }
-    }
+    Set<String> found = new TreeSet<>();
+    Set<String> waits = new HashSet<>();
     for (Service service : state.services()) {
-      if (service.isRemoved() || !DataPolicies.hasLocalDataInAnySpec(service)) {
+      if (service.isRemoved()) {
         continue;
       }
       for (Task task : state.tasksOf(service.id())) {
-        String why =
-            TaskWaits.isWaitingForVolume(task)
-                ? task.status().err()
-                : VolumeHomes.removedHome(state, task);
-        if (task.isDesiredAlive() && !why.isEmpty()) {
-          found.remove(prefix(task.scope()) + why);
-          found.add("task " + state.qualifiedNameOf(task) + " waits: " + why);
+        if (waitsForData(state, task)) {
+          waits.add(task.status().err());
+          found.add("task " + state.qualifiedNameOf(task) + " waits: " + task.status().err());
         }
       }
-      if (DataPolicies.isRequired(state, service.id(), service.spec())) {
-        UnusedCopies.ofOlderSlots(state, service).forEach(notice -> found.add(notice.toString()));
+      String sharing = ServerClaims.sharingReplicas(state, service, true);
+      if (!sharing.isEmpty()) {
+        found.add("service " + service.qualifiedName() + ": " + sharing);
       }
     }
-    return found.stream().sorted().toList();
+    for (Volume copy : state.volumes()) {
+      String missing = of(state, copy);
+      if (!missing.isEmpty() && !waits.contains(missing)) {
+        found.add((copy.scope().isEmpty() ? "" : "scope " + copy.scope() + ": ") + missing);
+      }
+    }
+    if (LostRevisions.of(state).unconfirmed() && !(state.volumes().isEmpty() && waits.isEmpty())) {
+      found.add("the swarm was restored, so no task starts with a local volume; " + DataRemedies.confirm(""));
+    }
+    return List.copyOf(found);
   }
 
-  private static String prefix(String scope) {
-    return scope.isEmpty() ? "" : "scope " + scope + ": ";
+  /** Describes a required volume that its node lacks, or returns an empty string. */
+  public static String of(State state, Volume copy) {
+    CopyFacts facts = VolumeCopies.of(state, copy);
+    return facts.presence() == CopyFacts.Presence.MISSING && facts.isRequired() && !copy.claims().isEmpty()
+        ? DataRemedies.missing(copy.scope(), copy.name(), copy.hostname())
+        : "";
   }
 
-  /** Returns the problems of one copy. */
-  public static List<String> of(State state, Volume volume) {
-    CopyFacts facts = VolumeCopies.of(state, volume);
-    if (facts.isLost() && !volume.claims().isEmpty()) {
-      return List.of(
-          VolumeNeeds.describe(facts.presence(), volume.scope(), volume.name(), volume.hostname()));
-    } else if (DivergedCopies.includes(state, volume)) {
-      return List.of(DivergedCopies.finding(state, volume));
-    } else if (volume.claims().isEmpty()
-        && facts.isRequired()
-        && facts.presence() != Presence.UNSEEN) {
-      return List.of(
-          "node "
-              + volume.hostname()
-              + " holds a copy of volume "
-              + volume.name()
-              + " that no slot uses; the copy is kept, so accept it, or remove it with docker volume rm on that node's engine");
+  /** Checks whether a task waits for its data in a way that does not end by itself. */
+  public static boolean waitsForData(State state, Task task) {
+    if (!task.isDesiredAlive() || task.state().isAfter(TaskState.READY) || state.service(task.serviceId()) == null) {
+      return false;
     }
-    String remedies = VolumeNeeds.remedies(volume.scope(), volume.qualifiedName());
-    return VolumeCopies.writers(state, volume).stream().anyMatch(facts.doubts()::containsKey)
-        ? List.of(SlotData.describeOutdated(volume) + "; " + remedies)
-        : List.of();
+    Takeover takeover = task.takeover();
+    return switch (task.status().reason()) {
+      case Reason.AwaitingVolume _ -> true;
+      case Reason.AwaitingStorage _ -> ServerClaims.of(state, task.id()) != null;
+      case Reason.NoSuitableNode _ -> {
+        Home home = Home.of(state, task);
+        List<NodeId> nodes = home.nodes();
+        // An update takes back a task that does not fit beside its predecessor.
+        yield nodes != null
+            && (takeover == null || takeover.isMove())
+            && (home.kind() == Home.Kind.TIED || TaskWaits.isWaitingForHome(task))
+            && nodes.stream().map(state::node).noneMatch(node -> node != null && DataPolicies.isExpectedBack(node, state.specOf(task)));
+      }
+      case null, default -> false;
+    };
   }
 
-  /** Describes why a task that has started lacks the current data of a volume, if it does. */
-  private static Optional<String> lackOf(State state, Task task, VolumeName name) {
-    if (!name.isChecked(state, task.scope())) {
-      return Optional.empty();
+  /** Says to which nodes the data of a service ties it, or returns an empty string. */
+  public static String ties(State state, Service service) {
+    Map<String, List<Volume>> byNode = new TreeMap<>();
+    if (DataPolicies.hasLocalData(service.spec())) {
+      state.slotsOf(service.id()).stream()
+          .flatMap(slot -> VolumeName.of(service, service.spec(), slot).stream())
+          .filter(name -> name.slot() instanceof SlotKey.Numbered && VolumeClaims.canRecord(state, name) && !DataPolicies.isCache(state, name))
+          .flatMap(name -> Stream.ofNullable(VolumeClaims.own(state, name)))
+          .filter(copy -> Sites.nodesOf(state, copy, service.spec()).size() <= 1)
+          .forEach(copy -> byNode.computeIfAbsent(copy.hostname(), _ -> new ArrayList<>()).add(copy));
     }
-    Volume own = ClaimLookup.own(state, name);
-    String obstacle =
-        task.isDesiredAlive() && task.state() == TaskState.RUNNING
-            ? currentData(state, task, name).obstacle(state, task.nodeId())
-            : null;
-    if (obstacle != null) {
-      return Optional.of(obstacle);
-    }
-    return own != null && VolumeCopies.of(state, own).startedWithout().contains(task.id())
-        ? Optional.of("volume " + own.name() + " was missing or outdated on node " + own.hostname())
-        : Optional.empty();
+    return byNode.entrySet().stream()
+        .limit(10)
+        .map(each -> "tied to node " + each.getKey() + " by " + DataRemedies.noun(each.getValue().getFirst().name()))
+        .collect(Collectors.joining(", "));
   }
 
-  /** Returns the data that a running task should see, wherever its constraints allow it to run. */
-  static SlotData currentData(State state, Task task, VolumeName name) {
-    boolean required = DataPolicies.isRequired(state, task);
-    SlotData data = SlotData.of(state, name, required);
-    Volume followed = FollowedData.of(state, name);
-    if (followed != null) {
-      return new SlotData(
-          followed.home().equals(task.nodeId()) ? List.of() : List.of(followed),
-          false,
-          data.slot());
+  /** Lists what an operator should check before confirming a restore, from the state of the whole swarm. */
+  public static List<String> ofRestore(State state) {
+    if (!LostRevisions.of(state).unconfirmed()) {
+      return List.of();
     }
-    Volume own = ClaimLookup.own(state, name);
-    if (own == null && !name.follows()) {
-      return new SlotData(List.of(), false, data.slot());
-    }
-    List<Volume> newer =
-        own == null
-            ? List.of()
-            : SlotData.writtenElsewhere(state, name, own, required, data.slot());
-    return newer.isEmpty() ? data : new SlotData(newer, false, data.slot());
-  }
-
-  /**
-   * Returns a message if the task started on a node other than the one that has its slot's data, or
-   * an empty string otherwise.
-   */
-  public static String awayFromData(State state, Task task) {
-    List<String> left = new ArrayList<>();
-    String doubt = "";
-    for (VolumeName name : VolumeName.of(state, task)) {
-      Volume own = ClaimLookup.own(state, name);
-      Volume.Claim claim = own == null ? null : ClaimLookup.claim(own, name);
-      if (claim == null || !task.id().equals(claim.movedBy()) || !name.hasHome(state, false)) {
-        lackOf(state, task, name).ifPresent(left::add);
+    Set<String> found = new TreeSet<>();
+    state.nodes().stream()
+        .filter(node -> node.status().state() != Node.NodeState.READY)
+        .map(Node::hostname)
+        .forEach(node -> found.add("node " + node + " has not reported, and may have newer data"));
+    UnrecordedVolumes.Listing unrecorded = UnrecordedVolumes.listing(state);
+    for (Volume copy : state.volumes()) {
+      if (copy.claims().isEmpty()) {
         continue;
       }
-      if (name.hasDevice()) {
-        doubt =
-            "it has moved from node "
-                + claim.formerHome()
-                + ", and has its data only if both nodes share the device of volume "
-                + claim.source()
-                + "; if they do, set the label "
-                + FenceLabels.SINGLE_WRITER;
-      } else {
-        left.add(leftBehind(claim));
+      if (state.node(copy.home()) == null) {
+        found.add("node " + copy.hostname() + " has not joined again, and may have newer data");
       }
+      Stream.concat(
+              VolumeIndex.named(state, copy.scope(), copy.name()).stream().filter(other -> other.claims().isEmpty()),
+              unrecorded.copiesOf(copy.scope(), copy.name()).stream())
+          .filter(other -> !Sites.shareAll(state, other.home(), copy.home()))
+          .forEach(other ->
+              found.add(
+                  "node " + other.hostname() + " has a further copy of volume " + UnrecordedVolumes.qualifiedName(copy)
+                      + ", which is recorded on node " + copy.hostname()));
     }
-    return left.isEmpty() ? doubt : "it started without its data: " + String.join(", ", left);
-  }
-
-  /**
-   * Returns a message for a task that has moved to another node without the data of its volume. For
-   * a volume named {@code data}, an example is {@code volume data stayed on node w1}.
-   */
-  public static String leftBehind(Volume.Claim claim) {
-    return "volume " + claim.source() + " stayed on node " + claim.formerHome();
+    return List.copyOf(found);
   }
 }

@@ -1,258 +1,145 @@
 package io.swarm4j.volume.internal;
 
+import io.swarm4j.agent.internal.DataRemedies;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Quota;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.ServiceMode;
-import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.TreeSet;
+import java.util.Queue;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the slots of a stack that must run on one node. Two slots are <em>neighbors</em> if they
- * mount the same local volume, or if both are neighbors of a third slot, such as that of a backup
- * service.
+ * The services that have a say in where new volumes are created. A <em>neighbor</em> mounts one of
+ * those volumes, or another new volume of a neighbor. Services with a record for each node are no
+ * neighbors, because they need not meet anybody.
+ *
+ * @param constrained the specs of the neighbors that have constraints
+ * @param existing a volume that a neighbor needs beside the new ones, or null
+ * @param preferred the node of a neighbor's task that has yet to be told to start, or null
  */
-public final class VolumeNeighbors {
-  /** Limits the search, which runs for each task that gets new volumes. */
-  private static final int MAX_SLOTS = 16;
-
+public record VolumeNeighbors(String volume, List<ServiceSpec> constrained, @Nullable Volume existing, @Nullable NodeId preferred) {
   /** The longest expected pause between two services of one {@code docker stack deploy}. */
   private static final Duration DEPLOYMENT_PAUSE = Duration.ofSeconds(3);
 
   private static final Duration MAX_DEPLOYMENT = Duration.ofMinutes(1);
 
-  private record Slot(Service service, SlotKey key, List<VolumeName> volumes) {
-    /**
-     * Returns a key for each volume. Replicas that mount the same name have different volumes,
-     * unless they {@linkplain FollowedData follow} the same slot of a writer.
-     *
-     * @param writers the numbers of the slots that write to each volume
-     */
-    List<String> data(Map<String, NavigableSet<Integer>> writers) {
-      return volumes.stream()
-          .map(name -> name.source() + "#" + number(name, writers.get(name.source())))
-          .toList();
-    }
-
-    private int number(VolumeName name, @Nullable NavigableSet<Integer> writers) {
-      int own = name.written().contains(".Task.Slot") ? 1 : VolumeCopies.number(key);
-      return writers != null && name.follows() ? FollowedData.slot(writers, own) : own;
-    }
-  }
-
-  private VolumeNeighbors() {}
-
-  /** Returns the services of the stack to which a service belongs, or none if there is no stack. */
-  private static List<Service> stackOf(State state, Service service) {
-    String stack = service.spec().labels().get(Quota.NAMESPACE);
-    return stack == null
-        ? List.of()
-        : state.in(service.scope()).services().stream()
-            .filter(other ->
-                !other.isRemoved() && stack.equals(other.spec().labels().get(Quota.NAMESPACE)))
-            .sorted(Comparator.comparing(Service::name))
-            .toList();
-  }
-
-  private static Slot slot(State state, Service service, SlotKey key) {
-    return new Slot(
-        service,
-        key,
-        VolumeName.of(service.id(), service.spec(), key).stream()
-            .filter(name -> name.isPlain() && name.outlivesTask() && name.hasHome(state, false))
-            .toList());
-  }
-
-  /** Returns the slots that a service has, or that it is about to get. */
-  private static Stream<Slot> slots(State state, Service service) {
-    ServiceMode mode = service.spec().mode();
-    Stream<Integer> numbers = Stream.of(0);
-    if (mode instanceof ServiceMode.Replicated replicated) {
-      NavigableSet<Integer> slots = LastSlots.current(state, service);
-      slots.addAll(LastSlots.toResume(state, service));
-      for (int free = 1;
-          slots.size() < Math.max(1, Math.min(MAX_SLOTS, replicated.replicas()));
-          free++) {
-        slots.add(free);
+  /** Finds the neighbors of the volumes that one slot will create. */
+  static VolumeNeighbors of(State state, List<VolumeName> fresh) {
+    VolumeName first = fresh.getFirst();
+    Queue<String> open = new ArrayDeque<>();
+    Set<String> seen = new HashSet<>();
+    fresh.stream().filter(name -> !name.isPerNode() && seen.add(name.source())).forEach(name -> open.add(name.source()));
+    Set<List<Object>> visited = new HashSet<>();
+    List<ServiceSpec> constrained = new ArrayList<>();
+    Volume existing = null;
+    NodeId preferred = null;
+    while (!open.isEmpty()) {
+      for (Mounter mounter : Mounter.of(state, first.scope(), open.remove())) {
+        Service service = mounter.service();
+        if (service.spec().mode().isGlobal() || !visited.add(List.of(service.id(), mounter.slot()))) {
+          continue;
+        }
+        preferred = preferred != null ? preferred : nodeOfWaitingTask(state, mounter, first);
+        List<VolumeName> names = service.id().equals(first.service().id()) ? List.of() : mounter.names();
+        if (names.isEmpty() || names.getFirst().isPerNode()) {
+          continue;
+        }
+        if (!service.spec().task().placement().constraints().isEmpty()) {
+          constrained.add(service.spec());
+        }
+        // The search ends at the first volume that exists, whose node decides.
+        for (Iterator<VolumeName> rest = names.iterator(); rest.hasNext() && existing == null; ) {
+          VolumeName name = rest.next();
+          if (seen.add(name.source()) && VolumeClaims.canRecord(state, name)) {
+            List<Volume> current = VolumeClaims.current(state, name);
+            existing = current.size() == 1 ? current.getFirst() : null;
+            if (current.isEmpty() && !name.isFolder()) {
+              open.add(name.source());
+            }
+          }
+        }
       }
-      numbers = slots.stream().limit(MAX_SLOTS);
     }
-    return mode.isGlobal()
-        ? Stream.empty()
-        : numbers.map(number -> slot(state, service, new SlotKey.Numbered(number)));
+    return new VolumeNeighbors(first.source(), constrained, existing, preferred);
   }
 
-  /** Returns a slot, followed by its neighbors. */
-  private static List<Slot> group(State state, Slot first) {
-    List<Slot> group = new ArrayList<>(List.of(first));
-    List<Slot> rest =
-        new ArrayList<>(
-            stackOf(state, first.service).stream()
-                .flatMap(service -> slots(state, service))
-                .filter(slot ->
-                    !(slot.service.id().equals(first.service.id()) && slot.key.equals(first.key)))
-                .toList());
-    // Once a followed copy exists, FollowedData alone decides whether the slot joins it.
-    boolean follows = first.volumes.stream().anyMatch(name -> FollowedData.of(state, name) != null);
-    Map<String, NavigableSet<Integer>> writers =
-        follows ? Map.of() : writers(Stream.concat(group.stream(), rest.stream()));
-    for (int i = 0; i < group.size(); i++) {
-      List<String> data = group.get(i).data(writers);
-      List<Slot> next =
-          rest.stream().filter(slot -> !Collections.disjoint(data, slot.data(writers))).toList();
-      group.addAll(next);
-      rest.removeAll(next);
+  private static @Nullable NodeId nodeOfWaitingTask(State state, Mounter mounter, VolumeName asking) {
+    if (mounter.service().id().equals(asking.service().id()) && mounter.slot().equals(asking.slot())) {
+      return null;
     }
-    return group;
+    return state.tasksIn(mounter.service().id(), mounter.slot()).stream()
+        .filter(task -> task.desiredState() == TaskState.READY && !task.state().isBefore(TaskState.ASSIGNED) && task.holdsNode())
+        .map(Task::nodeId)
+        .findFirst()
+        .orElse(null);
   }
 
-  /** Returns the numbers of the slots that write to each volume. */
-  private static Map<String, NavigableSet<Integer>> writers(Stream<Slot> slots) {
-    Map<String, NavigableSet<Integer>> writers = new HashMap<>();
-    slots.forEach(slot ->
-        slot.volumes.stream()
-            .filter(name -> !name.follows())
-            .forEach(name ->
-                writers
-                    .computeIfAbsent(name.source(), any -> new TreeSet<>())
-                    .add(slot.number(name, null))));
-    return writers;
+  boolean restrict() {
+    return existing != null || !constrained.isEmpty();
   }
 
-  private static List<NodeId> allowed(State state, List<Slot> group) {
-    return state.nodes().stream()
-        .map(node -> DataPolicies.node(state, node.id()))
-        .filter(Objects::nonNull)
-        .filter(
-            node -> group.stream().allMatch(slot -> DataPolicies.allows(slot.service.spec(), node)))
-        .map(Node::id)
-        .toList();
+  boolean allow(Node node) {
+    return constrained.stream().allMatch(spec -> DataPolicies.allows(spec, node));
   }
 
-  private static List<Volume> existing(State state, List<Slot> group) {
-    return group.stream()
-        .flatMap(slot -> slot.volumes.stream())
-        .flatMap(name -> Stream.ofNullable(SlotData.of(state, name, false).best()))
-        .distinct()
-        .toList();
+  /** Names the constraints that leave no node for the volume of a task with the given spec. */
+  String conflict(ServiceSpec own) {
+    return "no node for volume " + volume + " satisfies "
+        + Stream.concat(Stream.of(own), constrained.stream())
+            .filter(spec -> !spec.task().placement().constraints().isEmpty())
+            .map(spec -> DataRemedies.constraints(spec, spec.task().placement().constraints()))
+            .distinct()
+            .collect(Collectors.joining(" and "));
   }
 
   /**
-   * Returns the nodes to try first for a task that has no data yet, so that its neighbors can join
-   * it. The list is empty if the neighbors do not narrow the choice.
-   */
-  public static List<NodeId> nodesFor(State state, Task task) {
-    Service service = state.service(task.serviceId());
-    List<Slot> group =
-        service == null || VolumeCopies.number(task.slot()) > MAX_SLOTS
-            ? List.of()
-            : group(state, slot(state, service, task.slot()));
-    if (group.size() < 2) {
-      return List.of();
-    }
-    return candidates(state, group).stream()
-        .filter(node -> !VolumeHomes.sharesFilesNeedlessly(state, task, node))
-        .toList();
-  }
-
-  private static List<NodeId> candidates(State state, List<Slot> group) {
-    List<NodeId> allowed = allowed(state, group);
-    List<Volume> existing = existing(state, group);
-    if (!existing.isEmpty()) {
-      return existing.stream().map(Volume::home).filter(allowed::contains).toList();
-    }
-    return allowed.equals(allowed(state, group.subList(0, 1)))
-        ? List.of()
-        : allowed.stream()
-            .sorted(
-                Comparator.comparingLong((NodeId node) ->
-                        state.tasksOn(node).stream().filter(Task::holdsNode).count())
-                    .thenComparing(node -> node))
-            .toList();
-  }
-
-  /**
-   * Returns a warning if the first task of a stored service cannot have all its volumes on one
-   * node.
-   */
-  public static Optional<String> warning(State state, Service service) {
-    Slot first = slots(state, service).findFirst().orElse(null);
-    if (first == null || first.volumes.isEmpty() || ComposeProject.includes(service.spec())) {
-      return Optional.empty();
-    }
-    String outcome =
-        DataPolicies.isRequired(state, service.id(), service.spec())
-            ? ", so a task may wait for its data"
-            : ", so a task may start without its data";
-    List<Slot> group = group(state, first);
-    if (group.size() > 1
-        && allowed(state, group).isEmpty()
-        && group.stream().noneMatch(slot -> allowed(state, List.of(slot)).isEmpty())) {
-      return Optional.of(
-          "the services "
-              + group.stream()
-                  .map(slot -> slot.service.name())
-                  .distinct()
-                  .sorted()
-                  .collect(Collectors.joining(", "))
-              + " share local volumes, but no node satisfies all their constraints"
-              + outcome
-              + "; change the constraints, or use shared storage");
-    }
-    List<Volume> existing = existing(state, List.of(first));
-    return existing.stream().map(Volume::home).distinct().count() < 2
-        ? Optional.empty()
-        : Optional.of(
-            "the volumes "
-                + existing.stream().map(Volume::qualifiedName).collect(Collectors.joining(", "))
-                + " are on different nodes"
-                + outcome
-                + "; move them to one node, or use one service for each volume");
-  }
-
-  /**
-   * Checks whether a task without data should wait for the rest of its stack. The docker CLI
-   * creates the services one by one, and a later service may need the task's volume beside another
-   * one.
+   * Checks whether a task with only new volumes should wait for the rest of its stack. The docker
+   * CLI creates the services one by one, and a later service may need the volumes on another node.
    */
   public static boolean awaitsStack(Transaction tx, Task task) {
     Service service = tx.service(task.serviceId());
     if (service == null
+        || task.takeover() != null
         || !isWithin(tx, service, MAX_DEPLOYMENT)
-        || !DataPolicies.isRequired(tx, task)
-        || VolumeName.checked(tx, task).isEmpty()) {
+        || !isOfStackFile(service.spec())
+        || tx.nodes().stream().map(Sites::of).distinct().limit(2).count() < 2) {
       return false;
     }
-    List<Service> stack = stackOf(tx, service);
-    boolean atOnce =
-        stack.stream()
-                .filter(other -> other.meta().createdAt().equals(service.meta().createdAt()))
-                .count()
-            > 1;
-    return !atOnce
-        && stack.stream().anyMatch(other -> isWithin(tx, other, DEPLOYMENT_PAUSE))
-        && tx.nodes().size() > 1
-        && VolumeHomes.preferred(tx, task) == null
-        && FollowedData.node(tx, task) == null;
+    String stack = service.spec().labels().get(Quota.NAMESPACE);
+    boolean growing = false;
+    for (Service other : tx.in(service.scope()).services()) {
+      if (!other.isRemoved() && Objects.equals(stack, other.spec().labels().get(Quota.NAMESPACE))) {
+        if (!other.id().equals(service.id()) && other.meta().createdAt().equals(service.meta().createdAt())) {
+          return false; // The stack was created in one transaction.
+        }
+        growing |= isWithin(tx, other, DEPLOYMENT_PAUSE);
+      }
+    }
+    return growing;
+  }
+
+  /** Checks whether a service stems from a stack file, and not from a program or a Compose project. */
+  static boolean isOfStackFile(ServiceSpec spec) {
+    return spec.labels().containsKey(Quota.NAMESPACE)
+        && spec.labels().containsKey("com.docker.stack.image")
+        && !ComposeProject.includes(spec);
   }
 
   private static boolean isWithin(Transaction tx, Service service, Duration age) {

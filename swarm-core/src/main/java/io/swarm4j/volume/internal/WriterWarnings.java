@@ -21,22 +21,17 @@ public final class WriterWarnings {
 
   /** Returns the warnings for a spec, which do not include the name of the service. */
   public static List<String> of(State state, ServiceSpec spec) {
-    List<String> warnings = new ArrayList<>(ofParameters(spec));
+    List<String> warnings = new ArrayList<>();
     if (!FenceLabels.isSingleWriter(spec)) {
       return warnings;
     }
     Service service = state.serviceNamed(spec.name());
-    for (String volume :
-        LabelledVolumes.possiblyLocal(state, service == null ? null : service.id(), spec)) {
-      warnings.add(
-          "the label "
-              + FenceLabels.SINGLE_WRITER
-              + " names the volume "
-              + volume
-              + ", whose data stays on one node unless you have created that volume on shared storage; to let another node take over, mount a share"
-              + (service != null && DataPolicies.isRequired(state, service.id(), spec)
-                  ? ""
-                  : ", and to make the task wait for its node, set the label swarm4j.moves.local-data to requires"));
+    for (String volume : possiblyLocal(spec)) {
+      if (service == null || !VolumeMarks.isShared(state, service.scope(), volume)) {
+        warnings.add(
+            "the label " + FenceLabels.SINGLE_WRITER + " names the volume " + volume
+                + ", whose data stays on one node unless you have created that volume on shared storage; to let another node take over, mount a share");
+      }
     }
     for (Mount mount : spec.task().container().mounts()) {
       if (SharedStorage.isDeclared(spec, mount) && String.valueOf(mount.subpath()).contains("{{")) {
@@ -53,21 +48,6 @@ public final class WriterWarnings {
     return warnings;
   }
 
-  /** Returns a warning for each local volume whose name refers to a parameter of the job. */
-  private static List<String> ofParameters(ServiceSpec spec) {
-    List<String> parameters = new ArrayList<>(spec.effectiveJob().required());
-    parameters.addAll(spec.effectiveJob().parameters().keySet());
-    return spec.task().container().mounts().stream()
-        .filter(mount -> mount.isLocalData() && !SharedStorage.isNetworkVolume(mount))
-        .filter(mount ->
-            parameters.stream()
-                .anyMatch(name -> String.valueOf(mount.source()).contains("env \"" + name + "\"")))
-        .map(mount ->
-            "the name of the volume at "
-                + mount.target()
-                + " depends on a parameter, so a run can start on a node that lacks the data; constrain the job to the node that has the data, or create one job for each volume")
-        .toList();
-  }
 
   /**
    * Returns a warning if a single writer has nodes that its constraints allow, but none with a
@@ -122,5 +102,15 @@ public final class WriterWarnings {
       }
     }
     return found.stream().sorted().toList();
+  }
+
+  /** Returns the labelled volumes of a single writer that its spec does not show to be shared. */
+  public static List<String> possiblyLocal(ServiceSpec spec) {
+    return spec.task().container().mounts().stream()
+        .filter(mount -> mount.isLocalData() && SharedStorage.isDeclared(spec, mount))
+        .filter(mount -> !mount.driverOptions().containsKey("device") && !SharedStorage.isNetworkVolume(mount))
+        .map(Mount::source)
+        .distinct()
+        .toList();
   }
 }

@@ -3,7 +3,7 @@ package io.swarm4j.store.codec;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.swarm4j.agent.internal.VolumeLedger;
+import io.swarm4j.agent.internal.RecordedVolumes;
 import io.swarm4j.agent.internal.VolumeNeeds;
 import io.swarm4j.agent.internal.VolumeReport;
 import io.swarm4j.model.StoreObject;
@@ -42,7 +42,7 @@ class NativeImageHintsTest {
             LostRevisions.class,
             QueuedRequest.class,
             VolumeProbes.Question.class,
-            VolumeLedger.Stored.class,
+            RecordedVolumes.Stored.class,
             VolumeNeeds.class,
             VolumeReport.class,
             Class.forName("io.swarm4j.store.history.Steps"))) {

@@ -15,12 +15,10 @@ import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.endpoint.ServiceBalancing;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
-import io.swarm4j.volume.internal.VolumeNeighbors;
 import io.swarm4j.volume.internal.WriterWarnings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -82,16 +80,9 @@ public final class ReferenceWarnings {
    */
   public static List<String> ofSettings(State state, ServiceSpec spec) {
     List<String> warnings = new ArrayList<>();
-    String writers = ConcurrentVolumeWriters.warning(spec);
-    if (!writers.isEmpty()) {
-      warnings.add(spec.name() + ": " + writers);
-    }
+    
     WriterWarnings.of(state, spec).forEach(warning -> warnings.add(spec.name() + ": " + warning));
-    Optional.ofNullable(state.serviceNamed(spec.name()))
-        .filter(service ->
-            service.spec().task().container().mounts().equals(spec.task().container().mounts()))
-        .flatMap(service -> VolumeNeighbors.warning(state, service))
-        .ifPresent(warning -> warnings.add(spec.name() + ": " + warning));
+    
     if (spec.isFenced()
         && !FenceLabels.isSingleWriter(spec)
         && !WorkerLabels.isWorker(spec)

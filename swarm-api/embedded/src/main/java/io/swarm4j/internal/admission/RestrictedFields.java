@@ -90,7 +90,8 @@ final class RestrictedFields {
    */
   private static final Pattern OWN_SETTING =
       Pattern.compile(
-          "swarm4j\\.(dns\\.members|on-disconnect|moves\\.(max-missing|parallelism|on-drain|local-data)"
+          "swarm4j\\.(dns\\.members|on-disconnect|storage\\.multi-writer"
+              + "|moves\\.(max-missing|parallelism|on-drain|local-data)"
               + "|lb\\.(algorithm|proxy-protocol|proxy-protocol-in|same-node-first|stickiness"
               + "|max-connections|max-per-backend|idle-timeout|slow-start|drain))");
 

@@ -239,8 +239,7 @@ public final class SpecValidator {
           Fault.Code.UNSUPPORTED,
           "task.container.mounts[" + i + "].type",
           "cluster",
-          "volume: cluster (CSI) volumes are not supported; use a named volume with the label"
-              + " swarm4j.moves.local-data=requires, or a volume driver for shared storage");
+          "volume: cluster (CSI) volumes are not supported; use a named volume, or a volume driver for shared storage");
     }
   }
 

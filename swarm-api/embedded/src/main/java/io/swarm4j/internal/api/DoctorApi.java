@@ -4,13 +4,12 @@ import io.swarm4j.Diagnosis;
 import io.swarm4j.Doctor;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.explain.SpreadNotices;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Notice;
 import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
-import io.swarm4j.volume.internal.VolumeNotices;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,24 +58,18 @@ public record DoctorApi(Host host) implements Doctor {
                       ? others
                       : concat(others, List.of(diagnosis(local.getKey(), findings))));
     }
-    return all.thenCombine(peers, this::withNoticesOfSwarm);
+    return all.thenCombine(peers, this::withFindingsOfSwarm);
   }
 
   /**
-   * Adds the notices that follow from the swarm's state, and those about healthy peers, to the
+   * Adds the problems that follow from the swarm's state, and the notices about healthy peers, to the
    * first diagnosis, because programs may rely on the number of diagnoses.
    */
-  private List<Diagnosis> withNoticesOfSwarm(List<Diagnosis> diagnoses, List<Diagnosis> peers) {
+  private List<Diagnosis> withFindingsOfSwarm(List<Diagnosis> diagnoses, List<Diagnosis> peers) {
     View view = host.known();
-    List<Notice> notices =
-        concat(
-            concat(
-                VolumeNotices.all(view), SpreadNotices.all(view, host.placement().eligibility())),
-            peers.stream()
-                .filter(Diagnosis::isHealthy)
-                .flatMap(each -> each.notices().stream())
-                .toList());
-    if (notices.isEmpty()) {
+    List<Difference> problems = SwarmFindings.of(Confinement.whole(view));
+    List<Notice> notices = peers.stream().filter(Diagnosis::isHealthy).flatMap(each -> each.notices().stream()).toList();
+    if (notices.isEmpty() && problems.isEmpty()) {
       return diagnoses;
     }
     List<Diagnosis> all = new ArrayList<>(diagnoses);
@@ -90,7 +83,7 @@ public record DoctorApi(Host host) implements Doctor {
             first.place(),
             first.intended(),
             first.applied(),
-            first.differences(),
+            concat(first.differences(), problems),
             first.failure(),
             concat(first.notices(), notices)));
     return List.copyOf(all);

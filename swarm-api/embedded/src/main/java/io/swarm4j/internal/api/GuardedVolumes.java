@@ -1,7 +1,7 @@
 package io.swarm4j.internal.api;
 
 import io.swarm4j.agent.Volumes;
-import io.swarm4j.agent.internal.LedgerRuntime;
+import io.swarm4j.agent.internal.RuntimeWithRecords;
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.NodeId;
@@ -58,8 +58,7 @@ record GuardedVolumes(Host host, String nodeKey, NodeId node, Volumes volumes) i
         .remove(name)
         .thenCompose(removed -> {
           if (removed) {
-            LedgerRuntime.ledgerOf(host.nodes().runtimes().get(node))
-                .removed(new Volumes.Held(null, name));
+            RuntimeWithRecords.recordsOf(host.nodes().runtimes().get(node)).setGivenUp(new Volumes.Held(null, name), true);
           }
           return removed && view.volume(id) != null
               ? release(context.renewed(), id)

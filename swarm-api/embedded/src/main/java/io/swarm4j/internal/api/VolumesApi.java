@@ -5,14 +5,17 @@ import io.swarm4j.internal.Host;
 import io.swarm4j.internal.explain.VolumeExplainer;
 import io.swarm4j.model.Account;
 import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
-import io.swarm4j.volume.internal.PendingDeletions;
+import io.swarm4j.store.internal.LostRevisions;
 import io.swarm4j.volume.internal.VolumeAcceptance;
 import io.swarm4j.volume.internal.VolumeCatalog;
+import io.swarm4j.volume.internal.VolumeFindings;
+import io.swarm4j.volume.internal.VolumeMarks;
 import io.swarm4j.volume.internal.VolumeProbes;
 import io.swarm4j.write.internal.RequestContext;
 import java.time.Duration;
@@ -67,10 +70,14 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
 
   private CompletionStage<@Nullable Void> remove(String volume, boolean withData) {
     return engine.submit(tx -> {
+      if (VolumeCatalog.named(tx.volumes(), volume) == null && VolumeMarks.forgetShared(tx, engine.scope(), volume)) {
+        return null;
+      }
       Volume found = Lookup.TO_CHANGE.volume(tx.volumes(), volume);
-      VolumeCatalog.release(tx, found);
       if (withData) {
-        PendingDeletions.add(Confinement.whole(tx), found.home(), found.scope(), found.name());
+        VolumeCatalog.delete(tx, found);
+      } else {
+        VolumeCatalog.release(tx, found);
       }
       return null;
     });
@@ -127,12 +134,39 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
             answered -> engine.submit(context.renewed(), tx -> VolumeProbes.take(tx, question)));
   }
 
-  private static VolumeAcceptance acceptance(Transaction tx, String volume, String node) {
-    List<Volume> named =
-        tx.volumes().stream().filter(each -> VolumeCatalog.hasName(each, volume)).toList();
+  private VolumeAcceptance acceptance(Transaction tx, String volume, String node) {
+    List<Volume> all = tx.volumes();
+    boolean isPlain = all.stream().anyMatch(each -> each.name().equals(volume)) || VolumeCatalog.isMounted(tx, engine.scope(), volume);
+    Volume named = isPlain ? null : Lookup.TO_CHANGE.volume(all, volume);
     return VolumeAcceptance.of(
-        Confinement.whole(tx),
-        named.isEmpty() ? List.of(Lookup.TO_CHANGE.volume(tx.volumes(), volume)) : named,
-        Lookup.TO_CHANGE.node(tx, node));
+        Confinement.whole(tx), engine.scope(), named == null ? volume : named.name(), named, Lookup.TO_CHANGE.node(tx, node));
+  }
+
+  @Override
+  public List<String> checkRestore() {
+    requireOperator();
+    return VolumeFindings.ofRestore(Confinement.whole(engine.view()));
+  }
+
+  @Override
+  public void confirmRestore() {
+    engine.join(confirmRestoreAsync());
+  }
+
+  @Override
+  public CompletionStage<@Nullable Void> confirmRestoreAsync() {
+    return engine.submit(tx -> {
+      requireOperator();
+      if (LostRevisions.of(Confinement.whole(tx)).unconfirmed()) {
+        LostRevisions.confirm(Confinement.whole(tx));
+      }
+      return null;
+    });
+  }
+
+  private void requireOperator() {
+    if (!engine.scope().isEmpty()) {
+      throw new PermissionDeniedException("a restore concerns the volumes of all scopes; have the operator confirm it");
+    }
   }
 }

@@ -66,7 +66,7 @@ public final class Components {
       BooleanSupplier closing) {
     List<Reconciler> all = new ArrayList<>(first);
     all.addAll(of(network.allocation(), placement, closing));
-    all.add(new MissingDataWarnings());
+    all.add(new DataWaitWarnings());
     Eligibility eligibility = new Eligibility(placement.filters());
     ManagerAssembly assembly =
         new ManagerAssembly(

@@ -9,9 +9,9 @@ import io.swarm4j.Workers;
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
-import io.swarm4j.agent.internal.LedgerRuntime;
+import io.swarm4j.agent.internal.RecordedVolumes;
+import io.swarm4j.agent.internal.RuntimeWithRecords;
 import io.swarm4j.agent.internal.Sample;
-import io.swarm4j.agent.internal.VolumeLedger;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.assembly.internal.ManagerRoster;
@@ -60,9 +60,6 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.write.internal.RequestContext;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -121,7 +118,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private final Members members;
   private final FinishedRuns finishedRuns;
   private final Map<NodeId, LocalNode> localNodes = new ConcurrentHashMap<>();
-  private final Map<String, VolumeLedger> ledgers = new ConcurrentHashMap<>();
+  private final Map<String, RecordedVolumes> volumeRecords = new ConcurrentHashMap<>();
   private final Map<NodeId, HaltedNode> haltedNodes = new ConcurrentHashMap<>();
 
   /** The nodes that are halted or whose agent was killed, keyed by host name. */
@@ -362,25 +359,17 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     return local.agent;
   }
 
-  private Runtime withLedger(NodeOptions node, Runtime runtime) {
-    return new LedgerRuntime(runtime, ledgers.computeIfAbsent(node.name(), this::openLedger));
+  private Runtime withRecords(NodeOptions node, Runtime runtime) {
+    return new RuntimeWithRecords(runtime, volumeRecords.computeIfAbsent(node.name(), _ -> new RecordedVolumes()));
   }
 
-  private VolumeLedger openLedger(String node) {
-    Path data = options.dataDirectory();
-    return data == null
-        ? new VolumeLedger()
-        : new VolumeLedger(
-            data.resolve("volume-ledger-" + URLEncoder.encode(node, StandardCharsets.UTF_8)),
-            () -> options.time().newLoop("swarm-" + options.name() + "-ledger"));
-  }
 
   /** Creates and registers a new agent for a node, without starting the agent. */
   private LocalNode withAgent(NodeId id, NodeOptions node, String address, Runtime runtime) {
     NameResolver names = faults == null ? network.names() : faults.names(network.names());
     Agent agent =
         new AgentAssembly(
-                id, address, withLedger(node, runtime), said -> said.withHostname(node.name()))
+                id, address, withRecords(node, runtime), said -> said.withHostname(node.name()))
             .agent(
                 agentLoop,
                 watchLoop,
@@ -596,7 +585,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
         .collect(
             Collectors.toMap(
                 Map.Entry::getKey,
-                node -> withLedger(node.getValue().options, node.getValue().runtime)));
+                node -> withRecords(node.getValue().options, node.getValue().runtime)));
   }
 
   @Override
@@ -670,7 +659,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
         host.watches()::close,
         () -> Closeables.quietly(faults == null ? null : faults::prepareToClose),
         () -> options.containers().forEach(ContainerRuntimes::prepareToClose),
-        () -> ledgers.values().forEach(VolumeLedger::close),
+        
         this::storeUsage,
         // Deletes the marker file whose presence at the next start would indicate a crash. This
         // must happen while the managers still hold the lock on the data directory.

@@ -6,13 +6,11 @@ import io.swarm4j.PortProblem;
 import io.swarm4j.ServiceAccount;
 import io.swarm4j.ServiceAccount.Standing;
 import io.swarm4j.ServiceHealth;
-import io.swarm4j.internal.admission.ConcurrentVolumeWriters;
 import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.model.Hold;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobStatus;
-import io.swarm4j.model.Notice;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.RolloutRecord;
@@ -31,7 +29,8 @@ import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.orchestrator.internal.FailedStarts;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
-import io.swarm4j.volume.internal.VolumeNotices;
+import io.swarm4j.volume.internal.ServerClaims;
+import io.swarm4j.volume.internal.VolumeFindings;
 import io.swarm4j.volume.internal.WriterWarnings;
 import java.time.Duration;
 import java.time.Instant;
@@ -371,19 +370,20 @@ public record Convergences(
     return new Problem(null, account.service().name(), TaskState.RUNNING, null, account.doing());
   }
 
-  /** Returns the {@link #account} of a service, followed by the doctor's notices about it. */
+  /** Returns the {@link #account} of a service, which also says to which nodes its data ties it. */
   public ServiceAccount explanation(Service service) {
-    List<Notice> notices = new ArrayList<>(VolumeNotices.of(view, service));
-    notices.addAll(SpreadNotices.of(view, service, placement.eligibility()));
-    return account(service, notices);
+    ServiceAccount account = account(service);
+    String ties = VolumeFindings.ties(view, service);
+    return ties.isEmpty()
+        ? account
+        : new ServiceAccount(
+            service, account.standing(), account.wanted(), account.running(), account.completed(),
+            account.doing() + "; it is " + ties, account.since(), account.problems());
   }
 
   /** Returns a service's status, with its task counts and problems. */
   public ServiceAccount account(Service service) {
-    return account(service, List.of());
-  }
-
-  private ServiceAccount account(Service service, List<Notice> notices) {
+    
     boolean job = service.spec().mode().isJob();
     TaskTally tally = TaskTally.of(view, service, steady, placement.eligibility());
     Verdict verdict = blocked(service);
@@ -391,10 +391,7 @@ public record Convergences(
       verdict = job ? judgeJob(service) : judge(service, tally);
     }
     List<Problem> problems = problemsAndRemarks(service, verdict.standing() == Standing.REACHED);
-    for (Notice notice : notices) {
-      String text = notice.text() + "; " + notice.remedy();
-      problems.add(new Problem(null, service.name(), TaskState.RUNNING, null, text));
-    }
+    
     return new ServiceAccount(
         service,
         verdict.standing(),
@@ -407,14 +404,12 @@ public record Convergences(
   }
 
   /**
-   * Returns the problems of a service, followed by a warning if two of its tasks could write to the
-   * same volume. The warning is omitted if the service has not converged and has no other problem,
-   * because it would then look like the cause.
+   * Returns the problems of a service, followed by the warnings about the writers of its storage.
    */
   private List<Problem> problemsAndRemarks(Service service, boolean converged) {
     List<Problem> all = new ArrayList<>(converged ? remarks(service) : problems(service));
-    String writers = ConcurrentVolumeWriters.warning(service.spec());
-    if (!writers.isEmpty() && (converged || !all.isEmpty())) {
+    String writers = converged ? ServerClaims.sharingReplicas(view, service, true) : "";
+    if (!writers.isEmpty()) {
       all.add(new Problem(null, service.name(), TaskState.RUNNING, null, writers));
     }
     for (String warning : WriterWarnings.of(view.in(service.scope()), service.spec())) {
@@ -424,12 +419,10 @@ public record Convergences(
   }
 
   /**
-   * Returns the issues that are still worth reporting for a converged service: tasks that run
-   * without their volume data, and tasks that are stuck stopping.
+   * Returns the issues that are still worth reporting for a converged service, such as tasks that are stuck stopping.
    */
   private List<Problem> remarks(Service service) {
-    List<Problem> all = new ArrayList<>(VolumeExplainer.awayFromData(view, service));
-    all.addAll(ServiceProblems.stopping(view, service));
+    List<Problem> all = new ArrayList<>(ServiceProblems.stopping(view, service));
     view.tasksOf(service.id()).stream()
         .filter(task -> task.isDesiredAlive() && !StaleImages.noteOf(task).isEmpty())
         .sorted(Comparator.comparing(Task::slot))

@@ -13,7 +13,6 @@ import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.TaskErrors;
-import io.swarm4j.volume.internal.VolumeFindings;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -43,7 +42,7 @@ public record TaskExplainer(View view, PlacementModels placement, Instant now) {
     // Uses a set, because two sources may report the same problem.
     Set<String> problems = new LinkedHashSet<>();
     problems.add(Relocation.remark(view, task, TaskErrors.forExplanation(view, task).err()));
-    problems.add(VolumeFindings.awayFromData(view, task));
+    
     problems.add(StaleImages.noteOf(task));
     if (task.status().isStopping()) {
       problems.add(task.status().err());

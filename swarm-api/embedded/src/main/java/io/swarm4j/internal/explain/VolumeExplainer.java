@@ -1,32 +1,20 @@
 package io.swarm4j.internal.explain;
 
-import io.swarm4j.Convergence.Problem;
 import io.swarm4j.model.Account;
 import io.swarm4j.model.Node;
-import io.swarm4j.model.Service;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
-import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
-import io.swarm4j.model.VolumeId;
-import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.View;
-import io.swarm4j.volume.internal.DataPolicies;
-import io.swarm4j.volume.internal.DivergedCopies;
+import io.swarm4j.volume.internal.Home;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import io.swarm4j.volume.internal.VolumeFindings;
-import io.swarm4j.volume.internal.VolumeHomes;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Explains the status of volumes, and how the location of their data affects tasks. */
 public final class VolumeExplainer {
   private static final int MAX_NAMES = 5;
-  private static final String REMEDY =
-      "to start without the data, release the volume or set the label"
-          + " swarm4j.moves.local-data=prefers";
 
   private VolumeExplainer() {}
 
@@ -46,29 +34,20 @@ public final class VolumeExplainer {
     String users = names(VolumeCatalog.users(view, volume).stream().map(view::nameOf));
     String waiting =
         names(
-            view.tasksOn(volume.home()).stream()
-                .filter(task ->
-                    task.isDesiredAlive()
-                        && (task.state() == TaskState.PENDING
-                            || TaskWaits.isWaitingForVolume(task)))
-                .filter(task -> isHeldByData(view, task))
+            view.in(volume.scope()).tasks().stream()
+                .filter(task -> VolumeFindings.waitsForData(view, task))
                 .filter(task -> VolumeCatalog.names(view, task).contains(volume.name()))
                 .map(view::nameOf));
-    List<String> problems = new ArrayList<>(VolumeFindings.of(view, volume));
-    if (!waiting.isEmpty()) {
-      String remedy = DivergedCopies.includes(view, volume) ? "" : " (" + REMEDY + ")";
-      problems.add("tasks are waiting for this volume: " + waiting + remedy);
-    }
-    volume.claims().stream()
-        .filter(claim -> claim.movedBy() != null)
-        .limit(MAX_NAMES)
-        .forEach(claim -> problems.add(claim + " has left earlier data on " + claim.formerHome()));
+    List<String> problems =
+        Stream.of(VolumeFindings.of(view, volume), waiting.isEmpty() ? "" : "tasks are waiting for this volume: " + waiting)
+            .filter(problem -> !problem.isEmpty())
+            .toList();
     return new Account(
         volume.name(),
         "",
         place
             + (slots.isEmpty()
-                ? "; all its slots have moved away"
+                ? "; is a former copy, which no slot uses"
                 : "; holds the data of " + slots),
         users.isEmpty()
             ? "no task uses it, and it is kept until it is released"
@@ -87,49 +66,11 @@ public final class VolumeExplainer {
             + " more";
   }
 
-  private static boolean isHeldByData(View view, Task task) {
-    return task.slot() instanceof SlotKey.Numbered && VolumeHomes.requiredHome(view, task) != null;
-  }
 
-  /**
-   * Extends the explanation of why a task cannot be scheduled, if the task is tied to one node by
-   * its volume data. Otherwise returns {@code obstacle} unchanged.
-   */
+  /** Adds the volume that ties a task to its node, if there is one, to the reason why that node refuses it. */
   static String withData(View view, Task task, String obstacle) {
-    Node home = task.nodeId() == null ? null : view.node(task.nodeId());
-    if (home == null || !isHeldByData(view, task)) {
-      return obstacle;
-    }
-    String remedy =
-        VolumeCatalog.names(view, task).stream()
-            .flatMap(
-                name -> Stream.ofNullable(view.volume(VolumeId.of(task.scope(), name, home.id()))))
-            .filter(copy -> DivergedCopies.includes(view, copy))
-            .map(copy -> DivergedCopies.finding(view, copy))
-            .findFirst()
-            .orElse(REMEDY);
-    return obstacle + "; " + VolumeHomes.text(view, task, home.hostname()) + " (" + remedy + ")";
+    Home home = task.slot() instanceof SlotKey.Numbered ? Home.of(view, task) : Home.ANYWHERE;
+    return home.onlyNode() == null ? obstacle : obstacle + "; " + home.reason() + " (" + home.remedy() + ")";
   }
 
-  /**
-   * Returns a problem for each running task of a service that started on a different node than the
-   * one that holds its volume data.
-   */
-  static List<Problem> awayFromData(View view, Service service) {
-    if (!DataPolicies.hasLocalData(service.spec())) {
-      return List.of();
-    }
-    return view.tasksOf(service.id()).stream()
-        .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
-        .sorted(Comparator.comparing(Task::slot))
-        .map(task ->
-            new Problem(
-                task.id(),
-                view.nameOf(task),
-                task.state(),
-                null,
-                VolumeFindings.awayFromData(view, task)))
-        .filter(problem -> !problem.text().isEmpty())
-        .toList();
-  }
 }

@@ -10,7 +10,6 @@ import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.TaskErrors;
 import io.swarm4j.volume.internal.StorageClaims;
-import io.swarm4j.volume.internal.VolumeHomes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -74,10 +73,7 @@ public final class WaitReasons {
     } else if (TaskWaits.isWaitingForHome(task)) {
       return task.status().err();
     } else if (reason instanceof Reason.NoSuitableNode) {
-      String removedHome = VolumeHomes.removedHome(view, task);
-      if (!removedHome.isEmpty()) {
-        return removedHome;
-      }
+      
       String text =
           placements.computeIfAbsent(
               task.serviceId() + "/" + task.specVersion() + "/" + task.nodeId(),

@@ -21,7 +21,6 @@ import io.swarm4j.model.internal.AbortedRelease;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Rewind;
 import io.swarm4j.store.history.Step;
-import io.swarm4j.volume.internal.VolumeFindings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -81,7 +80,7 @@ public final class CommitDescriber {
         for (Volume.Claim claim : without(volume, (Volume) change.before())) {
           if (claim.movedBy() != null) {
             leftBehind.merge(
-                claim.movedBy(), VolumeFindings.leftBehind(claim), (a, b) -> a + ", " + b);
+                claim.movedBy(), "volume " + claim.source() + " stayed on node " + claim.formerHome(), (a, b) -> a + ", " + b);
           }
         }
       }

@@ -5,9 +5,9 @@ import io.swarm4j.store.StoreTransaction;
 import java.time.Instant;
 import java.util.function.Consumer;
 
-/** Passes commits to {@link MissingDataWarnings}, which the managers of the simulator lack. */
+/** Passes commits to {@link DataWaitWarnings}, which the managers of the simulator lack. */
 public final class MissingDataLog implements Consumer<Commit> {
-  private final MissingDataWarnings warnings = new MissingDataWarnings();
+  private final DataWaitWarnings warnings = new DataWaitWarnings();
 
   @Override
   public void accept(Commit commit) {

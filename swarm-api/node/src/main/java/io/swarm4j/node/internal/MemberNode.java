@@ -5,10 +5,10 @@ import io.swarm4j.NodeOptions;
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
-import io.swarm4j.agent.internal.LedgerRuntime;
+import io.swarm4j.agent.internal.RecordedVolumes;
+import io.swarm4j.agent.internal.RuntimeWithRecords;
 import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.agent.internal.SoleProcess;
-import io.swarm4j.agent.internal.VolumeLedger;
 import io.swarm4j.agent.jvm.JvmRuntime;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.assembly.internal.AgentAssembly;
@@ -45,7 +45,6 @@ import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.node.internal.config.NodeDirectory.Memory;
 import io.swarm4j.node.internal.config.NodeSettings;
-import io.swarm4j.node.internal.config.StoredLedgers;
 import io.swarm4j.node.internal.membership.DataPlanes;
 import io.swarm4j.node.internal.membership.Joining;
 import io.swarm4j.node.internal.membership.ManagerGroup;
@@ -157,7 +156,7 @@ public final class MemberNode implements AutoCloseable {
   private final ManagerSupervisor supervisor;
   private final Renewal renewal;
   private final Runtime runtime;
-  private final Runtime withLedger;
+  private final Runtime withRecords;
   private final @Nullable HostDataPlane dataPlane;
   private final Agent agent;
   private final WorkerPart worker;
@@ -257,13 +256,10 @@ public final class MemberNode implements AutoCloseable {
       }
       runtime = untilAssembled.own(newRuntime());
       runtime.locate(settings.directory());
-      withLedger =
-          new LedgerRuntime(
+      withRecords =
+          new RuntimeWithRecords(
               runtime,
-              resources.own(
-                  new VolumeLedger(
-                      StoredLedgers.fileIn(settings.directory()),
-                      () -> time.newLoop(name + "-ledger"))));
+              new RecordedVolumes());
       if (network != null) {
         network.begin(own.credentials().identity().node(), state::view, state.feed());
         DataPlanes.rememberKernel(settings, identity().node());
@@ -277,7 +273,7 @@ public final class MemberNode implements AutoCloseable {
           new AgentAssembly(
                   identity().node(),
                   address,
-                  withLedger,
+                  withRecords,
                   said -> troubles.withBrokenNotice(describe(said)))
               .agent(
                   agentLoop,
@@ -296,7 +292,7 @@ public final class MemberNode implements AutoCloseable {
           new WorkerBackend(
               tasks.state(),
               agent.ownStreams(),
-              Map.of(identity().node(), withLedger),
+              Map.of(identity().node(), withRecords),
               peerCheck(),
               workerGroup);
       worker =
@@ -1148,7 +1144,7 @@ public final class MemberNode implements AutoCloseable {
         part.listen(connections, client, known, members);
         part.open();
         directory.update(memory -> memory.withRaft(group.address().toString(), memory.peers()));
-        ManagerBackend backend = part.backend(withLedger, client, agent::hasSession, peerCheck());
+        ManagerBackend backend = part.backend(withRecords, client, agent::hasSession, peerCheck());
         return new RunningManager(
             part, new Host(engineOptions(), watchLoop, backend, backend, part.network()));
       } catch (Throwable failed) {

@@ -27,7 +27,6 @@ import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Ids;
-import io.swarm4j.volume.internal.VolumeClaims;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -196,10 +195,7 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
                 host.context(),
                 tx -> {
                   others(tx, node -> node.role() == NodeRole.MANAGER && !node.id().equals(self))
-                      .forEach(node -> {
-                        VolumeClaims.expectReturn(tx, node);
-                        tx.delete(node.id());
-                      });
+                      .forEach(node -> tx.delete(node.id()));
                   if (tx.node(self) == null) {
                     tx.put(Bootstrap.firstNode(self, settings, "", part.ownAddresses()));
                   }

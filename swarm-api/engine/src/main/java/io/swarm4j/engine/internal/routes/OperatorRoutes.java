@@ -14,14 +14,10 @@ import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.internal.Routes;
+import io.swarm4j.internal.api.SwarmFindings;
 import io.swarm4j.model.Hold;
-import io.swarm4j.model.Node;
-import io.swarm4j.model.Reason;
+import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.Printable;
-import io.swarm4j.store.View;
-import io.swarm4j.volume.internal.UnrecordedVolumes;
-import io.swarm4j.volume.internal.VolumeFindings;
-import io.swarm4j.volume.internal.WriterWarnings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +47,9 @@ public final class OperatorRoutes {
         .addAsync("POST", "/swarm4j/services/{name}/promote", DEPLOY, this::promote)
         .addAsync("POST", "/swarm4j/services/{name}/abort", DEPLOY, this::abort)
         .addAsync("POST", "/swarm4j/volumes/accept", OPERATOR, this::acceptVolume)
+        .addAsync("POST", "/swarm4j/volumes/release", OPERATOR, this::releaseVolume)
+        .get("/swarm4j/volumes/restore", OPERATOR, call -> text(lines(access.swarm().volumes().checkRestore())))
+        .addAsync("POST", "/swarm4j/volumes/restore", OPERATOR, call -> confirmRestore())
         .post("/swarm4j/backup", OPERATOR, this::backup)
         .post("/swarm4j/finish-upgrade", OPERATOR, this::finishUpgrade);
   }
@@ -68,18 +67,7 @@ public final class OperatorRoutes {
     if (swarm == null) {
       return CompletableFuture.completedFuture(text(verdict(found)));
     }
-    if (whole != null) {
-      for (Node node : whole.nodes().list()) {
-        if (!node.trouble().isEmpty()) {
-          found.add("node " + node.hostname() + ": " + node.trouble());
-        }
-      }
-      View view = Access.allScopes(whole).view();
-      found.addAll(allocationProblems(view));
-      found.addAll(VolumeFindings.all(view));
-      found.addAll(UnrecordedVolumes.findings(view));
-      found.addAll(WriterWarnings.findings(view));
-    }
+    
     swarm.portProblems().stream().map(PortProblem::toString).forEach(found::add);
     return (repair ? swarm.doctor().repairAsync() : swarm.doctor().checkAsync())
         .thenApply(diagnoses -> {
@@ -90,32 +78,14 @@ public final class OperatorRoutes {
             each.differences()
                 .forEach(difference ->
                     found.add(
-                        each.place()
-                            + (repair && difference.remedy().isEmpty() ? ", repaired: " : ": ")
-                            + difference));
+                          difference.place().equals(SwarmFindings.PLACE)
+                              ? difference.actual()
+                              : each.place() + (repair && difference.remedy().isEmpty() ? ", repaired: " : ": ") + difference));
           }
           return text(verdict(found) + (withNotices ? notices(diagnoses) : ""));
         });
   }
 
-  /**
-   * Returns a message for each service whose tasks are waiting for the allocation of a network,
-   * address or port.
-   */
-  private static List<String> allocationProblems(View view) {
-    return view.tasks().stream()
-        .filter(
-            task -> task.isDesiredAlive() && task.status().reason() instanceof Reason.Allocation)
-        .map(task ->
-            "service "
-                + (task.scope().isEmpty() ? "" : task.scope() + "/")
-                + view.specOf(task).name()
-                + " is waiting: "
-                + task.status().err())
-        .distinct()
-        .sorted()
-        .toList();
-  }
 
   private CompletionStage<Response> acceptVolume(Call call) {
     String volume = call.query().get("volume", "");
@@ -126,10 +96,9 @@ public final class OperatorRoutes {
           "specify the volume and the node that has its copy, in the parameters volume and node");
     }
     SwarmVolumes volumes = access.swarm().scopes().open(call.query().get("scope", "")).volumes();
-    boolean named = volumes.list().stream().anyMatch(each -> each.name().equals(volume));
     return volumes
         .acceptAsync(
-            named ? volume : ShortIds.expand(volume, volumes::get),
+            expanded(volumes, volume),
             ShortIds.expand(node, access.swarm().nodes()::get))
         .thenApply(done ->
             text(
@@ -140,8 +109,36 @@ public final class OperatorRoutes {
                     + "; other copies are kept"));
   }
 
+  /** Expands the short id of a volume. Any other text is a name, which need not be recorded yet. */
+  private static String expanded(SwarmVolumes volumes, String volume) {
+    List<Volume> all = volumes.list();
+    return all.stream().noneMatch(each -> each.name().equals(volume))
+            && all.stream().anyMatch(each -> each.id().toString().startsWith(volume))
+        ? ShortIds.expand(volume, volumes::get)
+        : volume;
+  }
+
+  private CompletionStage<Response> releaseVolume(Call call) {
+    String volume = call.query().get("volume", "");
+    if (volume.isEmpty()) {
+      throw new ApiException(400, "specify the volume in the parameter volume");
+    }
+    SwarmVolumes volumes = access.swarm().scopes().open(call.query().get("scope", "")).volumes();
+    return volumes
+        .releaseAsync(expanded(volumes, volume))
+        .thenApply(_ -> text("volume " + Printable.line(volume) + " is released; its files are kept"));
+  }
+
+  private CompletionStage<Response> confirmRestore() {
+    return access.swarm().volumes().confirmRestoreAsync().thenApply(_ -> text("tasks can start with local volumes"));
+  }
+
   private static String verdict(List<String> found) {
-    return found.isEmpty() ? "ok" : String.join("\n", found.stream().map(Printable::line).toList());
+    return found.isEmpty() ? "ok" : lines(found);
+  }
+
+  private static String lines(List<String> found) {
+    return String.join("\n", found.stream().map(Printable::line).toList());
   }
 
   private static String notices(List<Diagnosis> diagnoses) {

@@ -9,11 +9,13 @@ import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Filters;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Scope;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.ScopePolicies;
-import io.swarm4j.volume.internal.ClaimedVolumes;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import io.swarm4j.volume.internal.VolumeCopies;
 import java.util.ArrayList;
@@ -40,7 +42,7 @@ final class StoredVolumes {
   private final View view;
   private final String self;
   private final List<Volume> all;
-  private final ClaimedVolumes claimed;
+  private final Map<NodeId, Map<VolumeId, List<Task>>> users = new HashMap<>();
 
   /**
    * Takes a snapshot of the swarm's volumes. The snapshot is empty on a worker, and on a manager
@@ -51,7 +53,7 @@ final class StoredVolumes {
     view = swarm == null ? View.EMPTY : swarm.view();
     self = access.seat().nodeId();
     all = view.volumes();
-    claimed = new ClaimedVolumes(view);
+    
   }
 
   boolean isHere(Volume volume) {
@@ -136,16 +138,13 @@ final class StoredVolumes {
 
   /**
    * Returns whether a volume passes the client's filters. For the {@code dangling} filter, a volume
-   * counts as in use if it is {@linkplain ClaimedVolumes claimed}, even if no task currently mounts
-   * it.
+   * counts as in use while it is recorded, even if no task currently mounts it.
    */
   private boolean passes(Volume volume, Filters filters) {
     return filters.matches("name", volume.name())
         && filters.is("driver", "local")
         && filters.labels("label", VolumeCopies.of(view, volume).labels())
-        && (!filters.has("dangling")
-            || filters.booleanValue("dangling", true)
-                == (!claimed.contains(volume) && VolumeCatalog.users(view, volume).isEmpty()));
+        && !(filters.has("dangling") && filters.booleanValue("dangling", true));
   }
 
   ObjectNode write(Volume volume, String name) {
@@ -175,8 +174,11 @@ final class StoredVolumes {
       status.put("Node", volume.hostname()).put("NodeID", volume.home().toString());
       ArrayNode slots = status.putArray("Slots");
       volume.claims().forEach(claim -> slots.add(claim.toString()));
-      ArrayNode users = status.putArray("UsedBy");
-      VolumeCatalog.users(view, volume).forEach(task -> users.add(view.nameOf(task)));
+      ArrayNode names = status.putArray("UsedBy");
+      users
+          .computeIfAbsent(volume.home(), node -> VolumeCatalog.usersOn(view, node))
+          .getOrDefault(volume.id(), List.of())
+          .forEach(task -> names.add(view.nameOf(task)));
     }
     return json;
   }

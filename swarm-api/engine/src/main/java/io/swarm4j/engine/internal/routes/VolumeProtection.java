@@ -5,18 +5,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.Volumes.Held;
 import io.swarm4j.agent.internal.EngineVolumeNames;
-import io.swarm4j.agent.internal.LedgerRuntime;
-import io.swarm4j.agent.internal.VolumeLedger;
+import io.swarm4j.agent.internal.RecordedVolumes;
+import io.swarm4j.agent.internal.RuntimeWithRecords;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Answers;
 import io.swarm4j.engine.internal.Call;
-import io.swarm4j.engine.internal.NodeBackend;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.node.internal.config.StoredLedgers;
-import io.swarm4j.volume.internal.ClaimedVolumes;
+import io.swarm4j.volume.internal.VolumeCatalog;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -24,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which volumes of this node are claimed, so that they are not dangling and no prune
- * deletes them.
+ * Decides which volumes of this node are recorded, so that they are not dangling and no prune deletes
+ * them. A node without a leader cannot know that, and protects all its named volumes.
  */
 final class VolumeProtection {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeProtection.class);
@@ -35,31 +33,14 @@ final class VolumeProtection {
   VolumeProtection(Access access) {
 
     Swarm whole = access.seat().swarm();
-    if (access.isOutsideSwarm()) {
-      // Tasks may wait for this machine to join again under its former name.
-      VolumeLedger former =
-          access.seat() instanceof NodeBackend own
-              ? StoredLedgers.read(own.node())
-              : new VolumeLedger();
-      claimed = volume -> former.manifest() != null && former.protects(volume);
-    } else if (isMember(access)
-        && whole != null
-        && access.isManager()
-        && !access.seat().isLeaderless()) {
-      // The ledger adds the claims that arise while a prune is in progress.
-      Predicate<Held> stored =
-          ClaimedVolumes.on(Access.allScopes(whole).view(), NodeId.parse(access.seat().nodeId()))
-              ::contains;
+    RecordedVolumes records = records(access);
+    if (isMember(access) && whole != null && access.isManager() && !access.seat().isLeaderless()) {
+      // The node's own records add those that are made while a prune is in progress.
+      Predicate<Held> stored = VolumeCatalog.on(Access.allScopes(whole).view(), NodeId.parse(access.seat().nodeId()))::contains;
       long revision = whole.knownView().revision();
-      VolumeLedger ledger = ledger(access);
-      claimed =
-          stored.or(volume ->
-              Optional.ofNullable(ledger.manifest())
-                      .filter(latest -> latest.revision() > revision)
-                      .isPresent()
-                  && ledger.protects(volume));
+      claimed = stored.or(volume -> records.revision() > revision && records.protects(volume));
     } else {
-      claimed = ledger(access)::protects;
+      claimed = records::protects;
     }
   }
 
@@ -74,9 +55,9 @@ final class VolumeProtection {
     return !access.isTenant() && access.seat().standing() == NodeSeat.Standing.ACTIVE;
   }
 
-  private static VolumeLedger ledger(Access access) {
+  private static RecordedVolumes records(Access access) {
     Swarm local = isMember(access) ? access.seat().local() : null;
-    return LedgerRuntime.ledgerOf(
+    return RuntimeWithRecords.recordsOf(
         local == null
             ? null
             : Access.host(local).nodes().runtimes().get(NodeId.parse(access.seat().nodeId())));
@@ -87,9 +68,9 @@ final class VolumeProtection {
    * data.
    */
   static boolean removed(Access access, String name) {
-    VolumeLedger ledger = ledger(access);
-    Optional<Held> expected = EngineVolumeNames.parse(name).filter(ledger::expects);
-    expected.ifPresent(ledger::removed);
+    RecordedVolumes records = records(access);
+    Optional<Held> expected = EngineVolumeNames.parse(name).filter(records::mustExist);
+    expected.ifPresent(volume -> records.setGivenUp(volume, true));
     return expected.isPresent();
   }
 

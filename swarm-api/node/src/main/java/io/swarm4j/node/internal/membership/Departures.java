@@ -13,9 +13,9 @@ import io.swarm4j.model.Task;
 import io.swarm4j.node.internal.rpc.NodeProtocol.DrainRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Drained;
 import io.swarm4j.node.internal.rpc.NodeProtocol.LeaveRequest;
-import io.swarm4j.orchestrator.LocalData;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.Home;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +92,7 @@ public final class Departures {
       return false;
     }
     ServiceSpec spec = service.spec();
-    return LocalData.onlyHome(state, service.id(), spec, task.slot()) != null
+    return Home.of(state, service, spec, task.slot()).onlyNode() != null
         || state.nodes().stream()
             .filter(other -> !other.id().equals(task.nodeId()))
             .noneMatch(other -> eligibility.test(spec, other));

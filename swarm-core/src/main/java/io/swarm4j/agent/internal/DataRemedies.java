@@ -1,0 +1,100 @@
+package io.swarm4j.agent.internal;
+
+import io.swarm4j.model.Constraint;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Volume;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Words the reasons why a task waits for its data, and the commands that end each wait. */
+public final class DataRemedies {
+  private static final int MAX_NODES = 10;
+
+  private DataRemedies() {}
+
+  public static String where(Volume copy) {
+    return where(List.of(copy));
+  }
+
+  /** Names the nodes of one or more copies of a volume. */
+  public static String where(List<Volume> copies) {
+    return noun(copies.getFirst().name())
+        + (copies.size() == 1 ? " is on node " : " is on the nodes ")
+        + copies.stream().map(Volume::hostname).sorted().limit(MAX_NODES).collect(Collectors.joining(", "));
+  }
+
+  /** Returns a name together with the word "volume" or "folder". */
+  public static String noun(String name) {
+    return (EngineVolumeNames.isFolder(name) ? "folder " : "volume ") + name;
+  }
+
+  /** Names the constraints of a spec that exclude a node. */
+  public static String excludedBy(ServiceSpec spec, @Nullable Node node) {
+    List<Constraint> failed =
+        spec.task().placement().constraints().stream().filter(each -> node == null || !each.matches(node)).toList();
+    return failed.isEmpty()
+        ? "belongs to a pool that service " + spec.name() + " does not ask for"
+        : "does not satisfy " + constraints(spec, failed);
+  }
+
+  public static String constraints(ServiceSpec spec, List<Constraint> constraints) {
+    return constraints.stream().map(Constraint::toString).collect(Collectors.joining(", ", "the constraint ", " of service " + spec.name()));
+  }
+
+  public static String choose(Volume copy) {
+    return choose(copy.scope(), copy.name());
+  }
+
+  public static String choose(String scope, String volume) {
+    return "choose a node's copy with " + command("accept", scope, volume + " NODE");
+  }
+
+  /** Returns the advice for data that is on a node which cannot take the task. */
+  public static String move(Volume copy) {
+    return "copy the data to another node and run "
+        + command("accept", copy.scope(), copy.qualifiedName() + " NODE")
+        + ", or start without the data after "
+        + release(copy.scope(), copy.qualifiedName());
+  }
+
+  public static String acceptOrDelete(Volume copy) {
+    return "use it with " + command("accept", copy.scope(), copy.name() + " " + copy.hostname())
+        + ", or delete it with docker volume rm on that node";
+  }
+
+  /** Describes a recorded volume that its node lacks, with the remedies. */
+  public static String missing(String scope, String volume, String hostname) {
+    return noun(volume) + " is missing on node " + hostname
+        + "; bring its disk or its engine back, or start without the data after "
+        + release(scope, volume + "@" + hostname)
+        + "; to restore the files, scale the service to 0 first";
+  }
+
+  /** Describes a volume that another node has found on shared storage, with the remedies. */
+  public static String unshared(String scope, String volume, String hostname) {
+    return "volume " + volume + " was last on shared storage, which node " + hostname
+        + " lacks; create that volume there, or start without the data after " + release(scope, volume);
+  }
+
+  public static String restored(String volume) {
+    return "the swarm was restored, and another node may have a newer copy of " + noun(volume);
+  }
+
+  public static String confirm(String scope) {
+    return (scope.isEmpty() ? "run" : "have the operator run")
+        + " swarm4j volume confirm-restore or volumes().confirmRestore()";
+  }
+
+  private static String release(String scope, String volume) {
+    return scope.isEmpty()
+        ? command("release", scope, volume) + " or volumes().release"
+        : "docker volume rm " + volume + " or volumes().release";
+  }
+
+  private static String command(String name, String scope, String arguments) {
+    return (scope.isEmpty() ? "swarm4j volume " + name : "the operator's command swarm4j volume " + name + " --scope " + scope)
+        + " " + arguments;
+  }
+}
