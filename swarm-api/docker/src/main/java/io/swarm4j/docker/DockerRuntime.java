@@ -9,6 +9,7 @@ import io.swarm4j.agent.ImageUse;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.Volumes;
+import io.swarm4j.agent.internal.VolumeSites;
 import io.swarm4j.docker.internal.client.BlockingRetries;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineDescription;
@@ -28,11 +29,11 @@ import io.swarm4j.docker.internal.server.Adoption;
 import io.swarm4j.docker.internal.server.ContainerNetworks;
 import io.swarm4j.docker.internal.server.ContainerRemovals;
 import io.swarm4j.docker.internal.server.EngineAudit;
+import io.swarm4j.docker.internal.server.EngineSites;
 import io.swarm4j.docker.internal.server.EngineVolumes;
 import io.swarm4j.docker.internal.server.ManagedContainers;
 import io.swarm4j.docker.internal.server.NamedNetworking;
 import io.swarm4j.docker.internal.server.NodeClaim;
-import io.swarm4j.docker.internal.server.NodeEngines;
 import io.swarm4j.docker.internal.server.OwnedContainers;
 import io.swarm4j.docker.internal.server.RoutesToContainers;
 import io.swarm4j.docker.internal.server.ServerTools;
@@ -135,6 +136,8 @@ public final class DockerRuntime implements Runtime {
   /** Ends an adoption that is in progress when the runtime is closed or detached. */
   private final CompletableFuture<List<Container>> released = new CompletableFuture<>();
 
+  private final Supplier<String> findSite;
+  private volatile String site;
   private volatile boolean recoveryBegun;
   private volatile boolean recovering;
   private volatile boolean recovered;
@@ -150,6 +153,8 @@ public final class DockerRuntime implements Runtime {
     this.pulled = tools.images().record();
     this.admission = builder.admission;
     SwarmOnEngine swarm = builder.swarm;
+    this.findSite = () -> EngineSites.of(tools.engine().address(), swarm);
+    this.site = findSite.get();
     TaskFiles files =
         new TaskFiles(
             engine.address(), description.identity(), owner, swarm == null || swarm.lasting());
@@ -266,7 +271,7 @@ public final class DockerRuntime implements Runtime {
   @Override
   public CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
     return work.call(() -> {
-      EngineVolumes.delete(engine, server.owned(), scope, name);
+      EngineVolumes.delete(server.common(), server.owned(), scope, name);
       return true;
     });
   }
@@ -329,6 +334,7 @@ public final class DockerRuntime implements Runtime {
             .collect(Collectors.joining("; "));
     Map<String, String> labels = new TreeMap<>(description.latest().engineLabels());
     labels.put(FenceLabels.GUARD, Boolean.toString(description.process() > 0));
+    labels.put(VolumeSites.ENGINE, site);
     return description
         .latest()
         .withEngineLabels(labels)
@@ -374,13 +380,11 @@ public final class DockerRuntime implements Runtime {
   @Override
   public void locate(Path dataDirectory) {
     server.owned().claim().locate(dataDirectory);
-    managed.warnings().locate(dataDirectory);
   }
 
   @Override
   public void identify(NodeId node) {
     server.owned().identify(node);
-    NodeEngines.add(node, engine);
   }
 
   /**
@@ -439,6 +443,7 @@ public final class DockerRuntime implements Runtime {
       // The description is still current if the first connection succeeds at once.
       if (hasConnected.getAndSet(true) || watch.outage().isPresent()) {
         description.refresh();
+        site = findSite.get();
       }
       startFailures.reset();
     }
@@ -470,7 +475,6 @@ public final class DockerRuntime implements Runtime {
    * Closes this runtime, and runs {@code last} before other nodes can take its place on the host.
    */
   void close(Runnable last) {
-    NodeEngines.remove(engine);
     if (!managed.shut()) {
       last.run();
       return;
@@ -495,7 +499,6 @@ public final class DockerRuntime implements Runtime {
    */
   @Override
   public void detach() {
-    NodeEngines.remove(engine);
     if (managed.shut()) {
       managed.detach();
       release();

@@ -8,9 +8,8 @@ import io.swarm4j.docker.EngineProxy.Fate;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.model.UpdatePolicy;
-import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.testing.DockerHosts;
+import io.swarm4j.testing.Polling;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks the table of a task's other writers in {@code docs/volumes.md}, on a real engine. */
+/** Checks the rules for a second writer in {@code docs/volumes.md}, on a real engine. */
 @Tag("integration")
 @Timeout(180)
 class SecondWriterTest {
@@ -41,14 +41,12 @@ class SecondWriterTest {
 
   private final DockerHosts.Host host = HOSTS.host(0);
   private final String volume = "rows-" + VOLUMES.incrementAndGet();
-  private final Warnings warnings = new Warnings();
   private final List<Swarm> swarms = new ArrayList<>();
   private EngineAddress engine = EngineAddress.of(host.uri());
   @TempDir Path folder;
 
   enum Outcome {
     WAITS,
-    WARNS,
     SHARES
   }
 
@@ -66,7 +64,6 @@ class SecondWriterTest {
     String base = host.docker("create", "swarm4j/base", "true").strip();
     host.docker("commit", base, PLAIN);
     host.docker("commit", "-c", "VOLUME /data", base, SERVER);
-    host.docker("commit", "-c", "VOLUME /data", "-c", "ENV NEWER=1", base, "localhost/server:2");
     host.docker("commit", "-c", "ENV OTHER=1", base, "localhost/other:1");
     host.docker("rm", base);
   }
@@ -75,7 +72,6 @@ class SecondWriterTest {
   void close() {
     swarms.forEach(Swarm::close);
     writers().forEach(container -> host.docker("rm", "-f", container));
-    warnings.close();
   }
 
   private Swarm start(String directory, int workers) {
@@ -91,9 +87,16 @@ class SecondWriterTest {
 
   private ServiceSpec writer(String name, String image, int seconds) {
     return ServiceSpec.of(name, image)
-        .withArgs("sh", "-c", "exec sleep " + seconds)
+        .withArgs(command(seconds))
         .withVolume(volume, "/data")
         .withStopGrace(Duration.ZERO);
+  }
+
+  /** Returns a command. The number 601 stands for other arguments, and 602 for another program. */
+  private static String[] command(int seconds) {
+    return seconds == 602
+        ? new String[] {"sleep", "602"}
+        : new String[] {"sh", "-c", "exec sleep " + seconds};
   }
 
   private static void run(Swarm swarm, ServiceSpec spec) {
@@ -103,7 +106,10 @@ class SecondWriterTest {
 
   private void runPlain(String image, int seconds, String mode) {
     host.docker(
-        "run", "-d", "-v", volume + ":/data:" + mode, image, "sh", "-c", "exec sleep " + seconds);
+        Stream.concat(
+                Stream.of("run", "-d", "-v", volume + ":/data:" + mode, image),
+                Stream.of(command(seconds)))
+            .toArray(String[]::new));
   }
 
   private List<String> writers() {
@@ -117,7 +123,7 @@ class SecondWriterTest {
   }
 
   private static boolean waits(Task task) {
-    return task.state() == TaskState.READY && !task.status().err().isEmpty();
+    return task.state().compareTo(TaskState.RUNNING) < 0 && !task.status().err().isEmpty();
   }
 
   @ParameterizedTest
@@ -127,21 +133,20 @@ class SecondWriterTest {
           # other,         name,  its image, its command, our image, label,       outcome
           DETACHED_SWARM,  db,    other:1,   601,         plain:1,   ,            WAITS
           DETACHED_SWARM,  old,   plain:1,   600,         plain:1,   ,            WAITS
-          DETACHED_SWARM,  old,   plain:1,   601,         plain:1,   ,            WARNS
-          DETACHED_SWARM,  db,    server:1,  600,         server:1,  multi-writer, SHARES
-          RUNNING_SWARM,   db,    plain:1,   600,         plain:1,   ,            WARNS
+          DETACHED_SWARM,  old,   plain:1,   601,         plain:1,   ,            SHARES
+          DETACHED_SWARM,  db,    server:1,  600,         server:1,  multi-writer, WAITS
+          RUNNING_SWARM,   db,    plain:1,   600,         plain:1,   ,            SHARES
           RUNNING_SWARM,   db,    server:1,  600,         server:1,  ,            WAITS
-          PLAIN_CONTAINER, ,      server:2,  600,         server:1,  ,            WAITS
+          RUNNING_SWARM,   db,    server:1,  600,         server:1,  multi-writer, SHARES
+          PLAIN_CONTAINER, ,      other:1,   601,         server:1,  ,            WAITS
           PLAIN_CONTAINER, ,      plain:1,   600,         plain:1,   requires,    WAITS
-          PLAIN_CONTAINER, ,      plain:1,   600,         plain:1,   ,            WARNS
-          PLAIN_CONTAINER, ,      server:1,  601,         server:1,  ,            WARNS
-          PLAIN_CONTAINER, ,      other:1,   600,         server:1,  ,            WARNS
+          PLAIN_CONTAINER, ,      plain:1,   600,         plain:1,   ,            SHARES
+          PLAIN_CONTAINER, ,      server:1,  602,         server:1,  ,            SHARES
           READER,          ,      server:1,  600,         server:1,  ,            SHARES
-          OWN_SERVICE,     old,   server:1,  600,         server:1,  ,            WARNS
-          OWN_SERVICE,     old,   server:1,  601,         server:1,  ,            SHARES
-          OWN_SERVICE,     old,   server:1,  600,         server:1,  multi-writer, SHARES
+          OWN_SERVICE,     old,   server:1,  602,         server:1,  ,            SHARES
+          OWN_SERVICE,     old,   plain:1,   600,         plain:1,   requires,    SHARES
           """)
-  void taskWaitsOnlyForACopyOfItself(
+  void taskWaitsOnlyForTheSameProgramOrAnAbandonedCopy(
       Other other,
       String name,
       String itsImage,
@@ -180,8 +185,7 @@ class SecondWriterTest {
     run(swarm, db);
 
     assertThat(swarm.services().tasks("db")).hasSize(1);
-    assertThat(warnings.containing("container " + container + " writes to volume " + volume))
-        .hasSize(outcome == Outcome.SHARES ? 0 : 1);
+    assertThat(writers()).hasSize(outcome == Outcome.SHARES ? 2 : 1);
   }
 
   @Test
@@ -197,48 +201,23 @@ class SecondWriterTest {
   }
 
   @Test
-  void replicasAndStartFirstUpdatesShareAVolumeAcrossNodes() {
+  void secondReplicaWaitsAndIsToldHowToGetItsOwnData() {
     Swarm swarm = start("data", 1);
-    ServiceSpec db =
-        writer("db", SERVER, 600)
-            .withReplicas(3)
-            .withUpdate(
-                UpdatePolicy.DEFAULT.withOrder(UpdateOrder.START_FIRST).withMonitor(Duration.ZERO));
 
-    run(swarm, db);
-    run(swarm, db.withEnv("VERSION", "2"));
+    swarm.services().apply(writer("db", SERVER, 600).withReplicas(2));
 
-    assertThat(warnings.containing("writes to volume")).isEmpty();
+    Polling.until(
+        "the advice", () -> swarm.services().explain("db").toString().contains("{{.Task.Slot}}"));
+    Polling.until("the first replica", () -> writers().size() == 1);
   }
 
   @Test
-  void servicesOfOneSwarmShareAVolumeAcrossNodesThatKnowOnlyTheirOwnTasks() {
-    Swarm swarm =
-        Swarm.builder()
-            .workers(1)
-            .network(false)
-            .runtime((node, time, loop) ->
-                DockerRuntime.builder(time, volume + "/" + node.name())
-                    .engine(engine)
-                    .pull(PullPolicy.NEVER)
-                    .build())
-            .start();
-    swarms.add(swarm);
-
-    run(swarm, writer("first", SERVER, 600).withConstraint("node.role==manager"));
-    run(swarm, writer("second", SERVER, 600).withConstraint("node.role==worker"));
-
-    assertThat(writers()).hasSize(2);
-  }
-
-  @Test
-  void writerThatStartsLaterIsReportedAndNeverStopped() throws InterruptedException {
+  void writerThatStartsLaterIsReportedAndNeverStopped() {
     Swarm swarm = start("data", 0);
     run(swarm, writer("db", SERVER, 600));
 
     runPlain(SERVER, 600, "rw");
 
-    assertThat(warnings.await("is not the only writer", LIMIT)).isTrue();
     assertThat(swarm.doctor().check().toString()).contains("several writers");
     assertThat(writers()).hasSize(2);
   }
@@ -269,20 +248,5 @@ class SecondWriterTest {
       run(swarm, writer("db", SERVER, 600));
       swarm.close();
     }
-  }
-
-  @Test
-  void imageVolumeThatNothingKeepsIsReportedOnce() {
-    Swarm swarm = start("data", 0);
-    ServiceSpec cache =
-        ServiceSpec.of("cache", SERVER).withArgs("sleep", "600").withStopGrace(Duration.ZERO);
-
-    run(swarm, cache.withReplicas(2));
-    run(swarm, writer("db", SERVER, 600));
-
-    assertThat(warnings.containing("declares a volume"))
-        .singleElement()
-        .asString()
-        .contains("service=cache", "/data");
   }
 }

@@ -172,23 +172,6 @@ class SharedVolumesTest {
   }
 
   @Test
-  void aTaskReportsTheVolumesOfItsImageBelowItsMountsEvenIfTheImageIsGone() {
-    String source = host.docker("create", "swarm4j/base", "true").strip();
-    String image = host.docker("commit", "-c", "VOLUME /db/data /cache", source).strip();
-    host.docker("rm", source);
-    ContainerSpec spec =
-        ContainerSpec.of(image)
-            .withCommand(List.of("sleep", "600"))
-            .withMounts(List.of(Mount.volume("db", "/db")));
-    Container container = runtime.create(TestTask.of(spec).context());
-    container.prepare().toCompletableFuture().join();
-    host.docker("rmi", "-f", image);
-
-    assertThat(container.start().toCompletableFuture().join().imageVolumes())
-        .containsExactly("/db/data");
-  }
-
-  @Test
   void aManagedPluginIsFoundAndKeepsItsVolume() throws Exception {
     Path program = Files.createDirectory(folder.resolve("rootfs")).resolve("nas");
     ProcessBuilder compiler =

@@ -4,13 +4,11 @@ import static io.swarm4j.docker.ComposeFixture.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarm4j.Convergence;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.testing.DockerHosts;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
@@ -21,10 +19,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks when the unnamed volumes of a file for Compose are kept and deleted, on a real engine. */
+/**
+ * Checks when the unnamed volumes of a swarm with {@code docker()} are kept and deleted, on a real
+ * engine.
+ */
 @Tag("integration")
 @Timeout(180)
 class UnnamedVolumesTest {
@@ -93,20 +92,13 @@ class UnnamedVolumesTest {
     swarm.stacks().awaitConverged("shop", LIMIT);
   }
 
-  /** A stack file's containers have the engine's own anonymous volumes, as those of 0.11.0 have. */
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void eachSlotKeepsItsRowsThroughEveryEvent(boolean beginsAsStackFile) throws Exception {
-    Path file = shop.write(FILE.formatted(", deploy: {replicas: 2}"));
+  @Test
+  void eachSlotKeepsItsRowsThroughEveryEvent() throws Exception {
+    shop.write(FILE.formatted(", deploy: {replicas: 2}"));
     UnaryOperator<Swarm.Builder> options =
         builder -> builder.workers(1).dataDirectory(folder.resolve("data"));
     Swarm swarm = shop.start(options);
-    if (beginsAsStackFile) {
-      swarm.stacks().deploy("shop", file);
-      swarm.stacks().awaitConverged("shop", LIMIT);
-    } else {
-      shop.up(swarm);
-    }
+    shop.up(swarm);
     writeRows("shop_db.1", "a");
     writeRows("shop_db.2", "b");
     shop.up(swarm);
@@ -138,12 +130,10 @@ class UnnamedVolumesTest {
     }
 
     assertThat(volumes()).hasSize(4);
-    swarm.stacks().remove("shop");
-    awaitVolumes(0);
   }
 
   @Test
-  void startFirstUpdateBeginsEmptyAndItsVolumesThenPassOn() throws Exception {
+  void startFirstUpdateStopsFirstAndKeepsTheRows() throws Exception {
     String startFirst = ", deploy: {update_config: {order: start-first}}, environment: {V: %d}";
     shop.write(FILE.formatted(startFirst.formatted(1)));
     Swarm swarm = shop.start();
@@ -152,64 +142,9 @@ class UnnamedVolumesTest {
 
     shop.write(FILE.formatted(startFirst.formatted(2)));
     shop.up(swarm);
-    assertThat(shop.inside("shop_db", READ)).isEmpty();
-    writeRows("shop_db", "b");
-    swarm.close();
-    shop.up(shop.start());
-
-    assertThat(shop.inside("shop_db", READ)).isEqualTo("bb");
-    awaitVolumes(2);
-  }
-
-  @Test
-  void failedStartFirstUpdateLeavesTheSlotItsVolumes() throws Exception {
-    String startFirst = ", deploy: {update_config: {order: start-first, failure_action: rollback}}";
-    shop.write(FILE.formatted(startFirst));
-    Swarm swarm = shop.start();
-    shop.up(swarm);
-    writeRows("shop_db", "a");
-
-    shop.write(
-        FILE.formatted(startFirst + ", healthcheck: {test: 'false', interval: 200ms, retries: 1}"));
-    shop.deploy(swarm);
-    assertThat(swarm.services().await("shop_db", LIMIT)).isInstanceOf(Convergence.RolledBack.class);
-    swarm.close();
-    shop.start();
-    host.shell("until docker -H " + host.uri() + " ps | grep -q shop_db; do sleep 0.1; done");
 
     assertThat(shop.inside("shop_db", READ)).isEqualTo("aa");
-  }
-
-  @Test
-  void taskWaitsWhileAFormerContainerRunsOnItsVolumes() throws Exception {
-    shop.write(FILE.formatted(""));
-    Swarm swarm = shop.start();
-    shop.up(swarm);
-    writeRows("shop_db", "a");
-    String former = shop.only("shop_db");
-    String labels = "-l io.swarm4j.task=" + "0".repeat(25);
-    host.docker(
-        ("run -d --name old "
-                + labels
-                + " --volumes-from "
-                + former
-                + " localhost/plain:1 sleep 600")
-            .split(" "));
-
-    host.docker("stop", former);
-    assertThat(
-            swarm.await(
-                view ->
-                    view.tasks().stream()
-                        .anyMatch(
-                            task -> task.status().err().contains("the container old still has")),
-                LIMIT))
-        .isTrue();
-    assertThat(shop.running("shop_db")).isEmpty();
-    host.docker("kill", "old");
-
-    swarm.stacks().awaitConverged("shop", LIMIT);
-    assertThat(shop.inside("shop_db", READ)).isEqualTo("aa");
+    assertThat(volumes()).hasSize(2);
   }
 
   @Test
@@ -225,34 +160,52 @@ class UnnamedVolumesTest {
   }
 
   @Test
-  void serviceWithoutContainersLosesItsVolumesOnlyWhenItIsRemoved() throws Exception {
+  void volumesOutliveTheirServiceUntilTheyAreDeleted() throws Exception {
     shop.write(FILE.formatted(""));
     Swarm swarm = shop.start();
     shop.up(swarm);
-    swarm.services().scale("shop_db", 0);
-    swarm.close();
-    swarm = shop.start();
-    assertThat(volumes()).hasSize(2);
+    writeRows("shop_db", "a");
 
-    swarm.services().remove("shop_db");
+    remove(swarm);
+    shop.up(swarm);
+    assertThat(shop.inside("shop_db", READ)).isEqualTo("aa");
 
+    remove(swarm);
+    volumes().forEach(swarm.volumes()::delete);
     awaitVolumes(0);
   }
 
+  private static void remove(Swarm swarm) {
+    swarm.stacks().remove("shop");
+    assertThat(swarm.await(view -> view.tasks().isEmpty(), LIMIT)).isTrue();
+  }
+
   @Test
-  void volumesOfALostStateAreKeptAndNamed() throws Exception {
-    shop.write(FILE.formatted(""));
+  void volumeInTheRecordOfTheFormerReleasePassesOn() throws Exception {
+    shop.write(FILE.formatted(", scale: 0"));
     Swarm swarm = shop.start();
     shop.up(swarm);
+    String former = "0123456789abcdef".repeat(4);
+    host.docker(
+        "run",
+        "--rm",
+        "-v",
+        former + ":/data",
+        "localhost/db:1",
+        "sh",
+        "-c",
+        "echo a > /data/rows");
+    String entry = swarm.view().serviceNamed("shop_db").id() + " 1 VOLUME %2Fdata%2F " + former;
     swarm.close();
-    Path other = Files.createDirectory(folder.resolve("other"));
-    Files.copy(folder.resolve("data/slots.txt"), other.resolve("slots.txt"));
+    Files.write(folder.resolve("data/slots.txt"), List.of("swarm4j slots 1", entry));
 
-    try (Warnings warnings = new Warnings()) {
-      shop.start(builder -> builder.dataDirectory(other)).close();
-      assertThat(warnings.containing("no longer has its service")).hasSize(2);
-    }
-    assertThat(volumes()).hasSize(2);
+    shop.write(FILE.formatted(""));
+    swarm = shop.start();
+    shop.up(swarm);
+    swarm.close();
+    shop.up(shop.start());
+
+    assertThat(shop.inside("shop_db", READ)).isEqualTo("a");
   }
 
   @Test
@@ -261,7 +214,7 @@ class UnnamedVolumesTest {
     Swarm swarm = shop.start();
     shop.up(swarm);
     swarm.close();
-    Files.writeString(folder.resolve("data/slots.txt"), "half a line", StandardOpenOption.APPEND);
+    Files.writeString(folder.resolve("data/slots.txt"), "half a line");
 
     assertThatThrownBy(shop::start).hasMessageContainingAll("slots.txt", "restore it");
     assertThat(volumes()).hasSize(2);

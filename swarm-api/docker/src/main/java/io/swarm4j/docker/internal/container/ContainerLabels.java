@@ -27,6 +27,7 @@ public final class ContainerLabels {
   private static final String SCOPE = "io.swarm4j.scope";
   public static final String SCOPE_ID = "io.swarm4j.scope.id";
   public static final String TASK = "io.swarm4j.task";
+  public static final String SERVICE = "com.docker.swarm.service.id";
   public static final String TEST_SESSION = "io.swarm4j.session";
   public static final String TRANSIENT_SESSION = "io.swarm4j.transient";
 
@@ -63,7 +64,7 @@ public final class ContainerLabels {
     labels.put(DOCKER_PREFIX + "task", "");
     labels.put(DOCKER_PREFIX + "task.id", context.task().id().toString());
     labels.put(DOCKER_PREFIX + "task.name", ContainerNames.of(context));
-    labels.put(DOCKER_PREFIX + "service.id", context.task().serviceId().toString());
+    labels.put(SERVICE, context.task().serviceId().toString());
     labels.put(DOCKER_PREFIX + "service.name", context.service().name());
     if (context.task().nodeId() != null) {
       labels.put(DOCKER_PREFIX + "node.id", context.task().nodeId().toString());
@@ -111,7 +112,7 @@ public final class ContainerLabels {
   }
 
   public static Optional<ServiceId> service(Map<String, String> labels) {
-    return id(labels.get(DOCKER_PREFIX + "service.id"), ServiceId::parse);
+    return id(labels.get(SERVICE), ServiceId::parse);
   }
 
   /** Returns the name of the service of a task's container, or an empty string. */

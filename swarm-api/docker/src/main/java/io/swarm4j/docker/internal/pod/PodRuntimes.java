@@ -7,6 +7,7 @@ import io.swarm4j.agent.PortMap;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.agent.internal.VolumeSites;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.docker.AdmissionPolicy;
 import io.swarm4j.docker.PullPolicy;
@@ -40,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -324,7 +326,10 @@ public final class PodRuntimes implements ContainerRuntimes {
 
     @Override
     public NodeDescription describe() {
-      return parts.tools().description().latest();
+      NodeDescription engine = parts.tools().description().latest();
+      Map<String, String> labels = new TreeMap<>(engine.engineLabels());
+      labels.put(VolumeSites.ENGINE, parts.session().name("volumes"));
+      return engine.withEngineLabels(labels);
     }
 
     @Override

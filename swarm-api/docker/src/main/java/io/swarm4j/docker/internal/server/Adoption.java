@@ -57,7 +57,7 @@ public final class Adoption {
       Thread.currentThread().interrupt();
       throw new UnavailableException("the Docker runtime is closing", closing);
     }
-    server.unnamed().recover();
+    server.unnamed().recordImages();
     RoutesToContainers routes = server.networks().routes();
     if (routes != null && adopted.isEmpty()) {
       routes.removeFormerHelpers();

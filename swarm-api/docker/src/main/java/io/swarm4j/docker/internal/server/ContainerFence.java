@@ -15,7 +15,6 @@ import io.swarm4j.time.internal.Times;
 import io.swarm4j.volume.internal.SharedStorage;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -120,38 +119,6 @@ record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required, 
             .orElse("/proc/" + tools.description().process()));
   }
 
-  /**
-   * Returns the targets of the volumes that exist only on this node. Returns null if the task is no
-   * single writer, or if the engine does not answer.
-   */
-  @Nullable List<String> localVolumes(InspectContainerResponse found) {
-    if (!(required || adopted) || tools.description().process() == 0) {
-      return null;
-    }
-    try {
-      return found.getMounts().stream()
-          .filter(mount ->
-              mount.getName() != null && !mount.getName().isEmpty() && isLocal(mount.getName()))
-          .map(mount -> Objects.requireNonNull(mount.getDestination()).getPath())
-          .sorted()
-          .toList();
-    } catch (RuntimeException unknown) {
-      LOG.warn(
-          "the volumes of container={} could not be checked, and get no home until its next start",
-          found.getId(),
-          unknown);
-      return null;
-    }
-  }
-
-  /** Checks whether an existing volume keeps its data only on this node. */
-  boolean isLocal(String name) {
-    InspectVolumeResponse volume = tools.engine().calls().inspectVolumeCmd(name).exec();
-    return "local".equals(volume.getDriver())
-        && (volume.getOptions() == null || !volume.getOptions().containsKey("device"))
-        && MountedShares.isLocal(tools.description().process(), volume.getMountpoint());
-  }
-
   /** Starts the guard of a container. */
   void arm(String container) {
     long engine = tools.description().process();
@@ -195,12 +162,8 @@ record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required, 
     Map<String, String> options = Objects.requireNonNullElse(volume.getOptions(), Map.of());
     return !"local".equals(volume.getDriver())
         || (options.containsKey("device")
-            && !isBind(options)
+            && EngineVolumes.boundFolder(options) == null
             && !SharedStorage.isNetworkType(options.getOrDefault("type", "")));
-  }
-
-  private static boolean isBind(Map<String, String> options) {
-    return options.getOrDefault("o", "").matches("(.*,)?r?bind(,.*)?");
   }
 
   /** Fails a single writer if storage that its service has used is not mounted on this node. */
@@ -239,6 +202,6 @@ record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required, 
         return volume.getMountpoint();
       }
     }
-    return isBind(options) ? options.get("device") : null;
+    return EngineVolumes.boundFolder(options);
   }
 }

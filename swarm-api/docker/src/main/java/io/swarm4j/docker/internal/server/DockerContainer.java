@@ -2,7 +2,7 @@ package io.swarm4j.docker.internal.server;
 
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.command.InspectImageResponse;
-import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.model.ContainerConfig;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Event;
 import com.github.dockerjava.api.model.ExposedPort;
@@ -15,6 +15,7 @@ import io.swarm4j.agent.LogSink;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.EndFacts;
 import io.swarm4j.agent.internal.LastUsage;
 import io.swarm4j.agent.internal.LastingContainer;
@@ -22,13 +23,13 @@ import io.swarm4j.agent.internal.LeaseGuard;
 import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.agent.internal.VolumeUser;
+import io.swarm4j.agent.internal.VolumeUser.Location;
 import io.swarm4j.agent.internal.VolumeUser.Obstacle;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineWatch;
 import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerLogReading;
 import io.swarm4j.docker.internal.container.ContainerMeter;
-import io.swarm4j.docker.internal.container.ContainerMounts;
 import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.docker.internal.container.DockerHealthChecks;
 import io.swarm4j.docker.internal.container.EngineAttachment;
@@ -42,7 +43,6 @@ import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Ip;
-import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.TaskId;
@@ -58,7 +58,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -98,6 +97,8 @@ final class DockerContainer extends EngineTask
   private final ContainerLifecycle lifecycle;
   private final ContainerGuard guard;
   private final ContainerFence fence;
+  private final TaskVolumes volumes;
+  private final StartLock startLock = new StartLock();
   private final boolean ranOnThisKernel;
   private final @Nullable TaskContext context;
   private final AtomicInteger pendingInspections = new AtomicInteger();
@@ -115,7 +116,6 @@ final class DockerContainer extends EngineTask
       () -> CompletableFuture.completedFuture(null);
   private volatile @Nullable TaskContext resumed;
   private volatile @Nullable VolumeSharing sharing;
-  private volatile UnnamedVolumes.Plan unnamed = UnnamedVolumes.Plan.NONE;
 
   /** The inspection at the adoption, or null for a container that this process has created. */
   private final @Nullable InspectContainerResponse adopted;
@@ -173,6 +173,7 @@ final class DockerContainer extends EngineTask
     super(context.task().id(), context.name(), server.common());
     this.server = server;
     this.registry = registry;
+    this.volumes = new TaskVolumes(server);
     this.context = context;
     this.adopted = null;
     this.lifecycle = new ContainerLifecycle(Progress.PULLING);
@@ -185,6 +186,7 @@ final class DockerContainer extends EngineTask
     this.guard = new ContainerGuard(task(), server, lifecycle, fence::isGuarded);
     this.ranOnThisKernel = false;
     exit().whenComplete((exit, failure) -> forgetFilesIf(failure != null && id != null));
+    Callbacks.whenComplete(exit(), (exit, failure) -> releaseStartLock());
     closeRouteAtExit();
   }
 
@@ -194,6 +196,7 @@ final class DockerContainer extends EngineTask
     super(task, found.getName(), server.common());
     this.server = server;
     this.registry = registry;
+    this.volumes = new TaskVolumes(server);
     this.context = null;
     this.adopted = found;
     this.lifecycle = new ContainerLifecycle(Progress.STARTED);
@@ -279,13 +282,6 @@ final class DockerContainer extends EngineTask
             keepStopUntilRecorded();
           }
           hasEnded(exit);
-          if (server.unnamed().hasSpares()) {
-            var _ =
-                server
-                    .inspections()
-                    .getRetryingServerErrors(
-                        "the review of unnamed volumes", server.unnamed()::review, () -> true);
-          }
         });
   }
 
@@ -319,17 +315,14 @@ final class DockerContainer extends EngineTask
     obtainImage(task);
     // The engine mounts a container's volumes when it creates the container. Storage with a single
     // writer may still be mounted on another node, so such a container is created at its start.
-    // The same holds for unnamed volumes, which are chosen when the predecessor has ended.
     if (!fence.required()
         && !TaskWaits.isWaitingForStorage(task.task())
-        && unnamedPaths().isEmpty()) {
+        && server
+            .retrying()
+            .getRetryingServerErrors(
+                () -> volumes.allowsEarlyCreation(writer()), () -> !lifecycle.isAbandoned())) {
       create(task);
     }
-  }
-
-  private Set<String> unnamedPaths() {
-    InspectImageResponse prepared = image;
-    return prepared == null ? Set.of() : server.unnamed().paths(requireContext(), prepared);
   }
 
   private void obtainImage(TaskContext task) throws InterruptedException {
@@ -355,9 +348,13 @@ final class DockerContainer extends EngineTask
                     awaitVolumes();
                     fence.requireStorage(task);
                     String hostname = ContainerHostName.of(task.hostname(), false);
-                    return server
-                        .owned()
-                        .create(tools.hostNames().choose(task, hostname), unnamed.volumes());
+                    UnnamedVolumes.Plan plan = volumes.plan(writer());
+                    String created =
+                        server
+                            .owned()
+                            .create(tools.hostNames().choose(task, hostname), plan.mounts());
+                    server.unnamed().created(created, plan);
+                    return created;
                   },
                   () -> !lifecycle.isAbandoned() && !fence.guard().hasExpired());
       id = made;
@@ -441,9 +438,22 @@ final class DockerContainer extends EngineTask
 
   @Override
   protected ContainerStatus startNow() throws InterruptedException {
-    if (id == null) {
-      create(requireContext());
+    try {
+      if (id == null) {
+        create(requireContext());
+      }
+      return startCreated();
+    } finally {
+      releaseStartLock();
     }
+  }
+
+  /** Lets other tasks check this task's data again, because this task has started or never will. */
+  void releaseStartLock() {
+    startLock.close();
+  }
+
+  private ContainerStatus startCreated() throws InterruptedException {
     try {
       return startContainer();
     } catch (RuntimeException failure) {
@@ -478,10 +488,6 @@ final class DockerContainer extends EngineTask
     server.startFailures().reset();
     guard.started(found);
     tools.hostNames().watch(requireContext(), hostnameOf(found), exit());
-    registry.warnings().check(requireContext(), DeclaredVolumes.of(found.getConfig()));
-    if (VolumeWriter.writesAny(requireContext())) {
-      registry.gate().review(); // Two writers that start together pass the gate unseen.
-    }
     Integer pid = found.getState().getPid();
     if (pid != null && pid > 0) {
       try {
@@ -634,8 +640,7 @@ final class DockerContainer extends EngineTask
             null,
             List.copyOf(ports),
             attached ? null : address)
-        .withLocalVolumes(fence.localVolumes(found))
-        .withImageVolumes(DeclaredVolumes.belowMounts(found));
+        .withLocalVolumes(volumes.localVolumes(found, fence));
   }
 
   private String stopSignalOf(InspectContainerResponse found) {
@@ -707,9 +712,15 @@ final class DockerContainer extends EngineTask
   public void resume(TaskContext task) {
     resumed = task;
     tools.hostNames().watch(task, hostnameOf(Objects.requireNonNull(adopted)), exit());
-    registry.gate().review();
-    Set<String> declared = DeclaredVolumes.of(Objects.requireNonNull(adopted).getConfig());
-    tools.work().execute(() -> registry.warnings().check(task, declared));
+    // This keeps the volumes that an earlier version has given the container, even if it has
+    // exited.
+    var _ =
+        server
+            .inspections()
+            .getRetryingServerErrors(
+                "the search for the volumes of " + containerName(),
+                () -> volumes.plan(writer()),
+                () -> true);
   }
 
   @Override
@@ -1056,45 +1067,78 @@ final class DockerContainer extends EngineTask
     return Objects.requireNonNullElseGet(sharing, () -> VolumeSharing.of(task.service()));
   }
 
-  /** Describes the task for the {@link WriterGate}, if it is known to write to a named volume. */
+  private TaskContext assigned() {
+    return Objects.requireNonNull(context == null ? resumed : context, "the task is not assigned");
+  }
+
+  /** Describes the task, if it has been assigned and has its image. This method may block. */
   Optional<VolumeWriter> asWriter() {
-    TaskContext task = context == null ? resumed : context;
-    InspectImageResponse prepared = image;
-    if (task == null || !VolumeWriter.writesAny(task)) {
-      return Optional.empty();
-    } else if (adopted != null) {
-      return Optional.of(
-          VolumeWriter.of(task, sharingOf(task), adopted.getImageId(), adopted.getConfig()));
+    return (adopted == null ? image : resumed) == null ? Optional.empty() : Optional.of(writer());
+  }
+
+  private VolumeWriter writer() {
+    TaskContext task = assigned();
+    if (image == null && adopted != null) {
+      // The container's own configuration lacks the image's command if the spec has arguments.
+      image = tools.images().find(adopted.getImageId()).orElse(null);
     }
-    return Optional.ofNullable(prepared)
-        .map(found ->
-            VolumeWriter.of(
-                task, sharingOf(task), String.valueOf(found.getId()), found.getConfig()));
+    InspectImageResponse found = image;
+    if (found == null) {
+      InspectContainerResponse container =
+          Objects.requireNonNull(adopted, "the task is not prepared");
+      return new VolumeWriter(task, sharingOf(task), container.getImageId(), container.getConfig());
+    }
+    return new VolumeWriter(
+        task,
+        sharingOf(task),
+        String.valueOf(found.getId()),
+        Objects.requireNonNullElseGet(found.getConfig(), ContainerConfig::new));
+  }
+
+  /** Checks, without blocking, that a prepared task has neither a mount nor an image's volume. */
+  private boolean hasNoStorage() {
+    return adopted == null
+        && assigned().service().task().container().mounts().isEmpty()
+        && writer().declared().isEmpty();
+  }
+
+  @Override
+  public CompletionStage<Location> locate(String source) {
+    return tools.work().call(() -> volumes.locate(assigned(), source));
+  }
+
+  @Override
+  public CompletionStage<DataUse> dataUse() {
+    return hasNoStorage()
+        ? CompletableFuture.completedFuture(DataUse.NONE)
+        : tools.work().call(() -> volumes.dataUse(writer(), adopted));
   }
 
   @Override
   public CompletionStage<Optional<Obstacle>> obstacleToStart() {
-    Optional<VolumeWriter> writer = asWriter();
-    Set<String> paths = unnamedPaths();
-    if (writer.isEmpty() && paths.isEmpty()) {
-      return CompletableFuture.completedFuture(Optional.empty());
+    return hasNoStorage()
+        ? CompletableFuture.completedFuture(Optional.empty())
+        : tools.work().call(this::findObstacle);
+  }
+
+  private Optional<Obstacle> findObstacle() {
+    Optional<Obstacle> obstacle;
+    try {
+      VolumeWriter writer = writer();
+      obstacle = registry.gate().obstacle(writer, volumes.plan(writer).kept(), startLock);
+    } catch (RuntimeException failure) {
+      obstacle =
+          Optional.of(
+              new Obstacle(
+                  null,
+                  "its data may have another writer, because the engine does not list its containers or volumes ("
+                      + EngineFailures.text(failure)
+                      + "); the task starts when the engine answers"));
     }
-    return tools
-        .work()
-        .call(() -> {
-          Optional<Obstacle> other =
-              writer.isEmpty() ? Optional.empty() : registry.gate().obstacle(writer.get());
-          if (other.isPresent() || paths.isEmpty()) {
-            return other;
-          }
-          unnamed =
-              server
-                  .retrying()
-                  .getRetryingServerErrors(
-                      () -> server.unnamed().plan(requireContext().task(), paths),
-                      () -> !lifecycle.isAbandoned());
-          return unnamed.obstacle();
-        });
+    if (obstacle.isPresent()) {
+      startLock.release();
+    }
+    return obstacle;
   }
 
   /** Blocks until the container may be created, because the engine then creates missing volumes. */
@@ -1111,19 +1155,5 @@ final class DockerContainer extends EngineTask
       throw new TaskFailure(
           new Reason.Stopped("interrupted"), "the wait for a volume was interrupted", stop);
     }
-  }
-
-  @Override
-  public CompletionStage<Boolean> isLocal(String volume, List<NodeId> homes) {
-    return tools
-        .work()
-        .call(() -> {
-          try {
-            return fence.isLocal(ContainerMounts.nameAtEngine(requireContext(), volume))
-                && !NodeEngines.areShared(server.owned().node(), tools.engine(), homes);
-          } catch (NotFoundException absent) {
-            return true;
-          }
-        });
   }
 }

@@ -75,7 +75,7 @@ public final class EngineAudit {
     WriterGate gate = managed.gate();
     for (VolumeWriter writer : gate.runningWriters().toList()) {
       gate.conflicts(writer, running).stream()
-          .filter(conflict -> conflict.kind() == WriterGate.Kind.COPY)
+          .filter(conflict -> !gate.isManaged(writer, conflict.other()))
           .forEach(conflict -> unmanaged.add(conflict.other().name()));
       if (writer.sharing().declared()) {
         VolumeWriter.namedVolumes(writer.task()).map(Mount::source).forEach(writers::remove);

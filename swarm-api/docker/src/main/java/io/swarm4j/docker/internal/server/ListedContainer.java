@@ -1,13 +1,16 @@
 package io.swarm4j.docker.internal.server;
 
 import com.github.dockerjava.api.command.InspectImageResponse;
+import com.github.dockerjava.api.command.ListContainersCmd;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.ContainerConfig;
 import com.github.dockerjava.api.model.ContainerMount;
+import io.swarm4j.agent.TaskContext;
 import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.ImageReference;
@@ -29,16 +32,41 @@ record ListedContainer(Container listed) {
 
   /** Lists the containers that any node has created for a task, in any state. */
   static List<ListedContainer> ofTasks(ContainerTools tools) {
-    return tools
-        .engine()
-        .calls()
-        .listContainersCmd()
-        .withShowAll(true)
-        .withLabelFilter(List.of(ContainerLabels.TASK))
-        .exec()
-        .stream()
-        .map(ListedContainer::new)
-        .toList();
+    return all(
+        tools.engine().calls().listContainersCmd().withLabelFilter(List.of(ContainerLabels.TASK)));
+  }
+
+  /** Lists the containers with the label of a service, in any state, newest first. */
+  static List<ListedContainer> ofService(ContainerTools tools, ServiceId service) {
+    return all(
+        tools
+            .engine()
+            .calls()
+            .listContainersCmd()
+            .withLabelFilter(List.of(ContainerLabels.SERVICE + "=" + service)));
+  }
+
+  static Optional<ListedContainer> withId(ContainerTools tools, String id) {
+    return all(tools.engine().calls().listContainersCmd().withIdFilter(List.of(id))).stream()
+        .findFirst();
+  }
+
+  private static List<ListedContainer> all(ListContainersCmd command) {
+    return command.withShowAll(true).exec().stream().map(ListedContainer::new).toList();
+  }
+
+  /** Returns the service and the slot that the labels name, such as {@code db.1}. */
+  String slot() {
+    String name = ContainerLabels.name(labels());
+    return ContainerLabels.serviceName(labels())
+        + "."
+        + name.replaceFirst(".*\\.([^.]+)\\.[^.]+$", "$1");
+  }
+
+  /** Checks whether the labels name a task's slot, also of an earlier service with that name. */
+  boolean isInSlotOf(TaskContext task) {
+    return ContainerLabels.name(labels())
+        .startsWith(ContainerNames.of(task).replaceFirst("[^.]+$", ""));
   }
 
   /** Returns the container's task, unless the container has merely inherited its labels. */
@@ -85,10 +113,15 @@ record ListedContainer(Container listed) {
     return Objects.requireNonNullElse(listed.getLabels(), Map.of());
   }
 
-  Stream<String> writtenVolumes() {
+  List<ContainerMount> writtenMounts() {
     return Stream.ofNullable(listed.getMounts())
         .flatMap(List::stream)
         .filter(mount -> Boolean.TRUE.equals(mount.getRw()))
+        .toList();
+  }
+
+  Stream<String> writtenVolumes() {
+    return writtenMounts().stream()
         .flatMap(mount -> Stream.ofNullable(mount.getName()))
         .filter(name -> !name.isEmpty());
   }

@@ -33,7 +33,6 @@ public final class ManagedContainers {
 
   private final ServerTools server;
   private final WriterGate gate;
-  private final DataWarnings warnings;
   private final Map<String, DockerContainer> byId = new ConcurrentHashMap<>();
   private final Map<TaskId, StandaloneContainer> guests = new ConcurrentHashMap<>();
   private final OpenContainers<DockerContainer> containers =
@@ -50,15 +49,10 @@ public final class ManagedContainers {
   public ManagedContainers(ServerTools server, @Nullable SwarmOnEngine swarm) {
     this.server = server;
     this.gate = new WriterGate(this, swarm == null ? () -> View.EMPTY : swarm.views());
-    this.warnings = new DataWarnings(server, swarm != null && swarm.isEmbedded());
   }
 
   WriterGate gate() {
     return gate;
-  }
-
-  public DataWarnings warnings() {
-    return warnings;
   }
 
   @Nullable DockerContainer find(String id) {
@@ -158,9 +152,6 @@ public final class ManagedContainers {
     if (container != null) {
       container.onEngineEvent(id, event);
     } else if (action.matches("start|die|destroy|health_status.*")) {
-      if (action.equals("start")) {
-        gate.started(Objects.requireNonNullElse(actor.getAttributes(), Map.of()));
-      }
       TaskId task = StandaloneLabels.task(actor.getAttributes());
       StandaloneContainer guest = task == null ? null : guests.get(task);
       if (guest != null) {
@@ -196,7 +187,6 @@ public final class ManagedContainers {
   public void pollAll() {
     byId.values().forEach(DockerContainer::poll);
     guests.values().forEach(StandaloneContainer::poll);
-    gate.review();
   }
 
   /** Rejects all further containers, and returns whether this was the first call. */
@@ -207,6 +197,7 @@ public final class ManagedContainers {
   /** Records that the containers are left to the node's next process. */
   public void detach() {
     detached = true;
+    containers.all().forEach(DockerContainer::releaseStartLock);
   }
 
   public boolean isOpen() {

@@ -43,6 +43,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeClaim {
   private static final Logger LOG = LoggerFactory.getLogger(NodeClaim.class);
+
+  /** The folder in which the processes of one machine find each other's files. */
+  static final Path FOLDER =
+      Files.isDirectory(MemoryFolder.MEMORY)
+          ? MemoryFolder.MEMORY
+          : Path.of(System.getProperty("java.io.tmpdir"));
+
   private static final String PREFIX = "swarm4j-claim-";
   private static final String SUFFIX = ".properties";
 
@@ -62,10 +69,6 @@ public final class NodeClaim {
 
   private record Found(Path file, Holder holder, boolean runs) {}
 
-  private final Path folder =
-      Files.isDirectory(MemoryFolder.MEMORY)
-          ? MemoryFolder.MEMORY
-          : Path.of(System.getProperty("java.io.tmpdir"));
   private final String owner;
   private final String engine;
   private String directory = "";
@@ -205,7 +208,7 @@ public final class NodeClaim {
     try {
       StringWriter text = new StringWriter();
       values.store(text, null);
-      Path draft = Files.writeString(Files.createTempFile(folder, PREFIX, ""), text.toString());
+      Path draft = Files.writeString(Files.createTempFile(FOLDER, PREFIX, ""), text.toString());
       Path name = draft.resolveSibling(draft.getFileName() + SUFFIX);
       file = name;
       HELD.put(name, own);
@@ -216,7 +219,7 @@ public final class NodeClaim {
     } catch (IOException failure) {
       LOG.warn(
           "this node cannot write to {}, so a second swarm on this host may not notice the node: {}",
-          folder,
+          FOLDER,
           failure.toString());
     }
   }
@@ -224,7 +227,7 @@ public final class NodeClaim {
   /** Returns the other claims that stand, and deletes those that do not. */
   private List<Found> others() {
     List<Found> standing = new ArrayList<>();
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(folder, PREFIX + "*" + SUFFIX)) {
+    try (DirectoryStream<Path> all = Files.newDirectoryStream(FOLDER, PREFIX + "*" + SUFFIX)) {
       for (Path each : all) {
         Found found = each.equals(file) ? null : read(each);
         if (found != null && (found.runs() || hasContent(found.holder().directory()))) {
@@ -234,7 +237,7 @@ public final class NodeClaim {
         }
       }
     } catch (IOException failure) {
-      LOG.debug("the claims in {} cannot be listed", folder, failure);
+      LOG.debug("the claims in {} cannot be listed", FOLDER, failure);
     }
     return standing;
   }
@@ -245,8 +248,7 @@ public final class NodeClaim {
       return new Found(file, held, true);
     }
     try {
-      String user = Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName();
-      if (!user.substring(user.indexOf('\\') + 1).equals(System.getProperty("user.name"))) {
+      if (!isOfThisUser(file)) {
         return null;
       }
       Properties values = new Properties();
@@ -263,6 +265,11 @@ public final class NodeClaim {
     } catch (IOException deleted) {
       return null;
     }
+  }
+
+  static boolean isOfThisUser(Path file) throws IOException {
+    String user = Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName();
+    return user.substring(user.indexOf('\\') + 1).equals(System.getProperty("user.name"));
   }
 
   private static boolean isLocked(Path file) throws IOException {

@@ -160,17 +160,16 @@ public final class OwnedContainers {
    * Creates a task's container and returns its id. If an earlier attempt whose response was lost
    * has already created a container for the task, that container is replaced.
    *
-   * @param unnamed the names of the task's {@link UnnamedVolumes} by their paths
+   * @param mounts the task's mounts, with its {@link UnnamedVolumes}
    */
-  String create(TaskContext task, Map<String, String> unnamed) {
-    List<Mount> mounts = UnnamedVolumes.mounts(task, ContainerMounts.of(task), unnamed);
+  String create(TaskContext task, List<Mount> mounts) {
     ContainerMounts.requireSupported(mounts, task.files(), engine, settings.get());
     if (engine.isPodman()) {
       requireNoLogTag(task.service().task().logDriver());
     }
     ExistingVolumes.requireAsDefined(ContainerMounts.of(task), engine);
     try {
-      return create(task, socket == null ? mounts : socket.inPlace(mounts));
+      return createWith(task, socket == null ? mounts : socket.inPlace(mounts));
     } catch (TaskFailure refused) {
       if (socket == null
           || !String.valueOf(refused.getMessage()).contains(socket.file().toString())) {
@@ -182,7 +181,7 @@ public final class OwnedContainers {
               + " container, mount that directory from the host",
           task.name(),
           MemoryFolder.MEMORY);
-      return create(task, mounts);
+      return createWith(task, mounts);
     }
   }
 
@@ -210,7 +209,7 @@ public final class OwnedContainers {
     return socket != null && EngineContainers.runs(found) && SocketMounts.isMountedBy(found);
   }
 
-  private String create(TaskContext task, List<Mount> mounts) {
+  private String createWith(TaskContext task, List<Mount> mounts) {
     Network ofNode = NetworkLookup.ofNode(task.task(), task.service());
     Attachments networks =
         ofNode == null ? networking.attach(task) : networking.attachLocally(task, ofNode.name());

@@ -2,13 +2,10 @@ package io.swarm4j.docker.internal.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.model.InvalidSpecException;
-import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.store.View;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.store.seal.SafeFile;
 import java.io.IOException;
@@ -17,9 +14,7 @@ import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -27,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers what must outlast the containers of a swarm with {@code docker()}, for each slot of a
- * service with Compose's meaning. The engine cannot do that, because it can neither rename nor
- * label a volume that exists.
+ * service with Compose's meaning.
  *
  * <p>All nodes of the swarm share one instance, and synchronize on it. With a data directory, each
  * change is on the disk before {@link #change} returns. The file has one line for each entry.
@@ -40,12 +34,9 @@ public final class SlotRecords {
   private static final int COLUMNS = 5;
 
   enum Kind {
-    /** The unnamed volume that passes to the slot's next container. The key is its path. */
+    /** An anonymous volume of version 0.12.0 that has no alias yet. The key is its path. */
     VOLUME,
-    /**
-     * An unnamed volume that is deleted with its container. The key is the id of a task that still
-     * needs the volume, or is empty.
-     */
+    /** A volume that version 0.12.0 has created for a start-first update. It is not used. */
     SPARE,
     /** The id of the image of the slot's last container. The key is the id of its task. */
     IMAGE
@@ -62,19 +53,10 @@ public final class SlotRecords {
           && service.equals(task.serviceId())
           && slot.equals(task.slot().toString());
     }
-
-    /** Returns the entry for a volume that no task needs any more. */
-    Entry retired() {
-      return new Entry(service, slot, Kind.SPARE, "", value);
-    }
   }
 
   private final @Nullable Path file;
-  private final Set<EngineConnection> engines = ConcurrentHashMap.newKeySet();
-
-  /** The revision of the state in which this process has last seen each service. */
-  private final Map<ServiceId, Long> seen = new HashMap<>();
-
+  private final Set<String> transientVolumes = ConcurrentHashMap.newKeySet();
   private volatile @Nullable List<Entry> entries;
   private volatile boolean ending;
 
@@ -167,21 +149,6 @@ public final class SlotRecords {
   }
 
   /**
-   * Checks whether a service is known to have been removed. Its absence proves that only if this
-   * process has seen it before, because the state may have been deleted or restored since.
-   */
-  boolean isRemoved(ServiceId id, View view) {
-    Service service = view.service(id);
-    synchronized (seen) {
-      if (service != null) {
-        seen.merge(id, view.revision(), Math::max);
-        return service.isRemoved();
-      }
-      return view.revision() > seen.getOrDefault(id, Long.MAX_VALUE);
-    }
-  }
-
-  /**
    * Records that the swarm is closing. Without a data directory, nothing can return to its slots.
    */
   public void end() {
@@ -192,8 +159,8 @@ public final class SlotRecords {
     return ending && file == null;
   }
 
-  /** Returns the connections of the nodes that are running, as a set that each node changes. */
-  Set<EngineConnection> engines() {
-    return engines;
+  /** Returns the kept volumes of a swarm without a data directory, as a set that nodes add to. */
+  Set<String> transientVolumes() {
+    return transientVolumes;
   }
 }

@@ -38,7 +38,7 @@ public final class TransientObjects {
 
   private static final Logger LOG = LoggerFactory.getLogger(TransientObjects.class);
   private static final int STOP_SECONDS = 10;
-  private static final Pattern UNNAMED = Pattern.compile("[0-9a-f]{64}");
+  private static final Pattern UNNAMED = Pattern.compile("[0-9a-f]{64}|.+\\.kept-[0-9a-f]{12}");
 
   private final ContainerTools tools;
   private final EngineConnection engine;

@@ -1,69 +1,88 @@
 package io.swarm4j.docker.internal.server;
 
+import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.command.InspectImageResponse;
+import com.github.dockerjava.api.command.InspectVolumeResponse;
+import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.model.ContainerConfig;
+import com.github.dockerjava.api.model.ContainerMount;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.agent.internal.VolumeUser.Obstacle;
-import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerLabels;
+import io.swarm4j.docker.internal.container.ContainerMounts;
 import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.container.SessionLock;
+import io.swarm4j.docker.internal.server.UnnamedVolumes.Kept;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Takeover;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.SharedStorage;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a task from starting beside another copy of itself on a named volume, and warns of any
- * other second writer. {@code docs/volumes.md} has the rules. The gate judges by the engine's list
- * of running containers, and never stops a container.
+ * Keeps a task from starting beside another container that would corrupt its data. {@code
+ * docs/volumes.md} has the rules. The gate judges by the engine's list of running containers, and
+ * never stops a container.
  *
- * <p>This class owns the set of the warnings that it has logged, so that each condition is logged
- * once. It is thread-safe, and its methods block unless they say otherwise.
+ * <p>This class is thread-safe, and its methods block.
  */
-public final class WriterGate {
-  private static final Logger LOG = LoggerFactory.getLogger(WriterGate.class);
-
+final class WriterGate {
   private final ManagedContainers managed;
   private final ServerTools server;
   private final ContainerTools tools;
   private final Supplier<View> views;
-  private final Set<Warning> logged = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean reviewDue = new AtomicBoolean();
 
-  /** What another writer of a volume is to a task. */
+  /** What another writer of a task's data is to that task. */
   enum Kind {
     /** A container of this swarm that should no longer run. */
     FORMER,
-    /** A container that would corrupt the task's data. */
-    COPY,
-    /** A container that may share the volume by mistake. */
-    STRANGER
+    /** A copy of the task that no node manages. */
+    ABANDONED,
+    /** A container that runs the task's program on a server's data, or has its kept volume. */
+    RIVAL
   }
 
-  /** Another container that writes to a volume of a task. */
-  record Conflict(Kind kind, String volume, ListedContainer other) {}
+  /** Towards which containers a mount is a server's data. */
+  private enum Guard {
+    NONE,
+    UNMANAGED,
+    ALL,
+    /** The mount is a kept volume, which is also closed to the other tasks of its slot. */
+    SLOT
+  }
 
-  private record Warning(String volume, ServiceId service, String container, boolean waits) {}
+  /**
+   * A writable volume or bind folder of a task.
+   *
+   * @param source the name within the task's scope, or the path
+   * @param volume the name at the engine, or null for a bind folder
+   * @param place the normalized path of the files on the host, or the volume's name with a subpath
+   */
+  private record Written(String source, @Nullable String volume, String place, Guard guard) {}
+
+  /** Another container that writes to the data of a task. */
+  record Conflict(Kind kind, String source, ListedContainer other) {}
 
   /**
    * Creates the gate of one node.
@@ -82,51 +101,37 @@ public final class WriterGate {
     List<String> volumes = VolumeWriter.namedVolumes(task).map(Mount::source).toList();
     return volumes.isEmpty()
         ? Optional.empty()
-        : running().stream()
+        : ListedContainer.running(tools).stream()
             .filter(other -> other.writtenVolumes().anyMatch(volumes::contains))
             .filter(other -> isFormer(other, task))
             .findFirst()
             .flatMap(other -> ContainerLabels.task(other.labels()));
   }
 
-  /** Returns why a task must not start yet. Logs the writers beside which it may start. */
-  Optional<Obstacle> obstacle(VolumeWriter writer) {
-    Optional<Obstacle> predecessor = removedWriter(writer);
-    if (predecessor.isPresent()) {
-      return predecessor;
+  /**
+   * Returns why a task must not start yet. If it may start, {@code lock} has reserved its data, and
+   * the caller must release the lock after the start.
+   */
+  Optional<Obstacle> obstacle(VolumeWriter writer, List<Kept> kept, StartLock lock) {
+    Optional<Obstacle> obstacle = removedWriter(writer);
+    List<Written> data = written(writer, kept);
+    if (obstacle.isPresent() || data.isEmpty()) {
+      return obstacle;
     }
-    List<Conflict> conflicts;
-    try {
-      conflicts = conflicts(writer, running());
-    } catch (RuntimeException failure) {
-      return Optional.of(
-          new Obstacle(
-              null,
-              "its volumes may have another writer, because the engine does not list its containers ("
-                  + EngineFailures.text(failure)
-                  + "); the task starts when the engine answers"));
-    }
-    Conflict first = conflicts.isEmpty() ? null : conflicts.get(0);
-    if (first == null || first.kind() == Kind.STRANGER) {
-      conflicts.forEach(conflict -> warn(writer, conflict));
-      return Optional.empty();
-    }
-    boolean former = first.kind() == Kind.FORMER;
-    String text =
-        describe(first)
-            + "; the task starts when that container has ended, so run docker stop "
-            + first.other().name()
-            + (former ? " if this lasts" : alternatives(writer, first));
-    if (!former && isNew(writer, first, true)) {
-      LOG.warn("task={} waits, because {}", writer.task().name(), text);
-    }
-    return Optional.of(
-        new Obstacle(
-            ContainerLabels.task(first.other().labels())
-                .filter(task -> former)
-                .map(Reason.AwaitingPredecessor::new)
-                .orElse(null),
-            text));
+    String prefix = tools.description().identity().root() + " " + writer.program() + " ";
+    boolean reserved =
+        lock.tryAcquire(
+            data.stream()
+                .filter(each -> each.guard() != Guard.NONE)
+                .map(each -> prefix + each.place())
+                .collect(Collectors.toSet()));
+    obstacle =
+        conflicts(writer, data, ListedContainer.running(tools)).stream()
+            .findFirst()
+            .map(conflict -> describe(writer, conflict));
+    return obstacle.isPresent() || reserved
+        ? obstacle
+        : Optional.of(new Obstacle(null, "another container is about to start on the task's data"));
   }
 
   /**
@@ -163,41 +168,166 @@ public final class WriterGate {
     return service != null && service.isRemoved();
   }
 
-  /**
-   * Looks in the background for second writers beside the running tasks. Call this when a container
-   * has been started or adopted, or may have been started by somebody else. This method does not
-   * block.
-   */
-  void review() {
-    if (runningWriters().findAny().isPresent() && reviewDue.compareAndSet(false, true)) {
-      var _ =
-          server
-              .inspections()
-              .getRetryingServerErrors(
-                  "the search for other writers of volumes", this::reviewNow, () -> true)
-              .whenComplete((done, failure) -> reviewDue.compareAndSet(failure != null, false));
+  private List<Written> written(VolumeWriter writer, List<Kept> kept) {
+    ServiceSpec spec = writer.task().service();
+    Map<String, DataUse.Kind> kinds = new HashMap<>();
+    DataUse.of(spec, "", writer.declared(), mount -> false)
+        .data()
+        .forEach(data -> kinds.put(data.target(), data.kind()));
+    List<Written> written = new ArrayList<>();
+    for (Mount mount : spec.task().container().mounts()) {
+      DataUse.Kind kind = kinds.get(mount.target());
+      boolean isVolume = mount.type() == Mount.MountType.VOLUME;
+      if (!SharedStorage.isWritable(mount) || (!isVolume && kind == null)) {
+        continue;
+      }
+      Guard guard = Guard.NONE;
+      if (!writer.sharing().declared() && kind == DataUse.Kind.SERVER) {
+        guard = Guard.ALL;
+      } else if (!writer.sharing().declared() && writer.sharing().required()) {
+        guard = Guard.UNMANAGED;
+      }
+      String source = Objects.requireNonNull(mount.source());
+      String volume = isVolume ? ContainerMounts.nameAtEngine(writer.task(), source) : null;
+      String folder = volume == null ? source : null;
+      if (volume != null && guard != Guard.NONE) {
+        folder =
+            EngineVolumes.boundFolder(
+                EngineVolumes.inspect(tools.engine(), volume)
+                    .map(EngineVolumes::options)
+                    .orElse(mount.driverOptions()));
+      }
+      written.add(new Written(source, volume, place(folder, volume, mount.subpath()), guard));
     }
+    for (Kept each : kept) {
+      written.add(
+          new Written(each.name(), each.mounted(), place(null, each.mounted(), null), Guard.SLOT));
+    }
+    return written;
   }
 
-  private boolean reviewNow() {
-    reviewDue.set(false);
-    List<ListedContainer> running = running();
-    runningWriters()
-        .filter(writer -> running.stream().anyMatch(each -> isContainerOf(writer, each)))
-        .forEach(writer ->
-            conflicts(writer, running).stream()
-                .filter(conflict -> conflict.kind() != Kind.FORMER)
-                .forEach(conflict -> warn(writer, conflict)));
-    return true;
+  private static String place(
+      @Nullable String folder, @Nullable String volume, @Nullable String subpath) {
+    String below = "/" + Objects.toString(subpath, "");
+    return folder == null
+        ? volume + FenceLabels.normalized(below)
+        : FenceLabels.normalized(folder + below);
   }
 
-  /**
-   * Handles the start of a container that this node does not manage. This method does not block.
-   */
-  void started(Map<String, String> labels) {
-    if (ContainerLabels.task(labels).map(views.get()::task).isEmpty()) {
-      review();
+  /** Returns the containers beside which a task with the given mounts must not run. */
+  List<Conflict> conflicts(VolumeWriter writer, List<ListedContainer> running) {
+    return conflicts(writer, written(writer, List.of()), running);
+  }
+
+  private List<Conflict> conflicts(
+      VolumeWriter writer, List<Written> data, List<ListedContainer> running) {
+    // The same folder can be mounted by its path, and through volumes of any name.
+    Map<String, @Nullable String> folders = new HashMap<>();
+    if (data.stream().anyMatch(each -> each.place().startsWith("/"))) {
+      for (InspectVolumeResponse volume : EngineVolumes.list(tools.engine(), "driver", "local")) {
+        folders.put(volume.getName(), EngineVolumes.boundFolder(EngineVolumes.options(volume)));
+      }
     }
+    List<Conflict> conflicts = new ArrayList<>();
+    for (ListedContainer other : running) {
+      if (other.name().equals(ContainerNames.of(writer.task()))) {
+        continue;
+      }
+      for (Written own : data) {
+        Kind kind = judgeWriter(writer, own, other);
+        if (kind == null && isRival(writer, own, other, folders)) {
+          kind = Kind.RIVAL;
+        }
+        if (kind != null) {
+          conflicts.add(new Conflict(kind, own.source(), other));
+        }
+      }
+    }
+    conflicts.sort(Comparator.comparing(Conflict::kind));
+    return conflicts;
+  }
+
+  /** Applies the rules that hold for each writer of a volume, whatever its image declares. */
+  private @Nullable Kind judgeWriter(VolumeWriter writer, Written own, ListedContainer other) {
+    if (other.writtenVolumes().noneMatch(name -> name.equals(own.volume()))) {
+      return null;
+    } else if (isFormer(other, writer.task())
+        || (awaitsRemovedServices(writer)
+            && ContainerLabels.service(other.labels()).filter(this::isRemoved).isPresent()
+            && other.runsTask(tools))) {
+      return Kind.FORMER;
+    } else if (other.runsTask(tools)
+        && !isManagedBySwarm(writer, other)
+        && (hasSameServiceName(writer, other) || writer.isCopiedBy(other, tools))
+        && !hasRunningNode(other)) {
+      return Kind.ABANDONED;
+    }
+    return own.guard() == Guard.SLOT && other.isInSlotOf(writer.task()) ? Kind.RIVAL : null;
+  }
+
+  private boolean isRival(
+      VolumeWriter writer,
+      Written own,
+      ListedContainer other,
+      Map<String, @Nullable String> folders) {
+    if (own.guard() == Guard.NONE) {
+      return false;
+    }
+    // The list of containers lacks the subpaths, so it yields only the candidates.
+    Map<String, String> candidates = new HashMap<>();
+    for (ContainerMount mount : other.writtenMounts()) {
+      String name = Objects.requireNonNullElse(mount.getName(), "");
+      String whole = place(name.isEmpty() ? mount.getSource() : folders.get(name), name, null);
+      if (own.place().startsWith(whole)) {
+        candidates.put(FenceLabels.normalized(String.valueOf(mount.getDestination())), whole);
+      }
+    }
+    if (candidates.isEmpty() || (own.guard() == Guard.UNMANAGED && isManaged(writer, other))) {
+      return false;
+    }
+    InspectContainerResponse found;
+    try {
+      found = tools.onEngine().inspect(other.id());
+    } catch (NotFoundException removed) {
+      return false;
+    }
+    subpaths(found)
+        .forEach((target, subpath) ->
+            candidates.computeIfPresent(target, (same, whole) -> whole + subpath.substring(1)));
+    ContainerConfig image =
+        tools
+            .images()
+            .find(found.getImageId())
+            .map(InspectImageResponse::getConfig)
+            .orElse(writer.image());
+    return candidates.containsValue(own.place())
+        && DataUse.program(
+                VolumeWriter.words(found.getConfig().getEntrypoint()),
+                VolumeWriter.words(found.getConfig().getCmd()),
+                VolumeWriter.words(image.getCmd()))
+            .equals(writer.program());
+  }
+
+  /** Returns the normalized subpaths by their targets, for which docker-java has no field. */
+  private static Map<String, String> subpaths(InspectContainerResponse found) {
+    Map<String, String> subpaths = new HashMap<>();
+    if (found.getRawValues().get("HostConfig") instanceof Map<?, ?> host
+        && host.get("Mounts") instanceof List<?> mounts) {
+      for (Object each : mounts) {
+        if (each instanceof Map<?, ?> mount
+            && mount.get("Target") instanceof String target
+            && mount.get("VolumeOptions") instanceof Map<?, ?> options
+            && options.get("Subpath") instanceof String subpath) {
+          subpaths.put(FenceLabels.normalized(target), FenceLabels.normalized(subpath));
+        }
+      }
+    }
+    return subpaths;
+  }
+
+  /** Checks whether a container runs a task that a node of the writer's swarm manages. */
+  boolean isManaged(VolumeWriter writer, ListedContainer other) {
+    return managed.knows(other.id()) || (other.runsTask(tools) && isManagedBySwarm(writer, other));
   }
 
   Stream<VolumeWriter> runningWriters() {
@@ -206,81 +336,11 @@ public final class WriterGate {
         .flatMap(container -> container.asWriter().stream());
   }
 
-  private List<ListedContainer> running() {
-    List<ListedContainer> running = ListedContainer.running(tools);
-    Set<String> ids = running.stream().map(ListedContainer::id).collect(Collectors.toSet());
-    logged.removeIf(warning -> !ids.contains(warning.container()));
-    return running;
-  }
-
-  /** Returns the other writers of a task's volumes, beginning with those for which it must wait. */
-  List<Conflict> conflicts(VolumeWriter writer, List<ListedContainer> running) {
-    List<Conflict> conflicts = new ArrayList<>();
-    for (ListedContainer other : running) {
-      for (Mount mount :
-          isContainerOf(writer, other) ? List.<Mount>of() : writer.mountsSharedWith(other)) {
-        Kind kind = judge(writer, mount, other);
-        if (kind != null) {
-          conflicts.add(new Conflict(kind, Objects.requireNonNull(mount.source()), other));
-        }
-      }
-    }
-    conflicts.sort(Comparator.comparing(Conflict::kind));
-    return conflicts;
-  }
-
-  private static boolean isContainerOf(VolumeWriter writer, ListedContainer listed) {
-    return listed.name().equals(ContainerNames.of(writer.task()));
-  }
-
-  /** Returns what another writer is to a task, or null if they share the volume on purpose. */
-  private @Nullable Kind judge(VolumeWriter writer, Mount mount, ListedContainer other) {
-    if (isFormer(other, writer.task())) {
-      return Kind.FORMER;
-    } else if (writer.sharing().declared()) {
-      return null;
-    } else if (awaitsRemovedServices(writer)
-        && ContainerLabels.service(other.labels()).filter(this::isRemoved).isPresent()
-        && other.runsTask(tools)) {
-      return Kind.FORMER;
-    }
-    boolean isTask = managed.knows(other.id()) || other.runsTask(tools);
-    boolean sameCommand = writer.hasCommandOf(other, tools);
-    if (isTask && isManagedBySwarm(writer, other)) {
-      return sameCommand
-              && !isOfSameService(writer, other)
-              && !isShared(other)
-              && writer.hasImageOf(other, tools)
-          ? Kind.STRANGER
-          : null;
-    }
-    boolean abandonedCopy =
-        isTask
-            && (hasSameServiceName(writer, other)
-                || (sameCommand && writer.hasImageOf(other, tools)))
-            && !hasRunningNode(other);
-    return abandonedCopy
-            || (sameCommand && writer.keepsDataIn(mount) && writer.hasRepositoryOf(other, tools))
-        ? Kind.COPY
-        : Kind.STRANGER;
-  }
-
   private boolean isFormer(ListedContainer other, TaskContext task) {
     DockerContainer own = managed.find(other.id());
     return own != null
         ? own.isOver()
         : server.isOfThisHost(other, task.task().serviceId()::equals) && other.runsTask(tools);
-  }
-
-  private boolean isShared(ListedContainer other) {
-    return ContainerLabels.service(other.labels())
-        .map(views.get()::service)
-        .map(service -> VolumeSharing.isDeclared(service.spec()))
-        .orElseGet(() ->
-            Optional.ofNullable(managed.find(other.id()))
-                .flatMap(DockerContainer::asWriter)
-                .filter(own -> own.sharing().declared())
-                .isPresent());
   }
 
   /** Checks whether this node or another node of the task's swarm manages another task. */
@@ -304,7 +364,7 @@ public final class WriterGate {
     if (server.owned().owner().equals(other.labels().get(ContainerLabels.OWNER))) {
       return true;
     }
-    return ContainerLabels.name(other.labels()).startsWith(task.name() + ".")
+    return other.isInSlotOf(task)
         && !task.service().mode().isJob()
         && (takeover == null || !takeover.startsFirst());
   }
@@ -327,48 +387,76 @@ public final class WriterGate {
 
   // --- Messages ---
 
-  private boolean isNew(VolumeWriter writer, Conflict conflict, boolean waits) {
-    return logged.add(
-        new Warning(
-            conflict.volume(), writer.task().task().serviceId(), conflict.other().id(), waits));
-  }
-
-  private synchronized void warn(VolumeWriter writer, Conflict conflict) {
-    // Two services of this node would otherwise each warn of the other.
-    boolean mirrored =
-        ContainerLabels.service(conflict.other().labels()).stream()
-            .anyMatch(service ->
-                logged.stream()
-                    .filter(warning -> warning.service().equals(service))
-                    .filter(warning -> warning.volume().equals(conflict.volume()))
-                    .map(warning -> managed.find(warning.container()))
-                    .anyMatch(own -> own != null && own.task().equals(writer.task().task().id())));
-    if (!mirrored && isNew(writer, conflict, false)) {
-      LOG.warn(
-          "task={} is not the only writer of its data, because {}; stop one of them, mount the volume"
-              + " read-only there, or give service {} the label {}=true",
-          writer.task().name(),
-          describe(conflict),
-          writer.task().service().name(),
-          VolumeSharing.LABEL);
+  private Obstacle describe(VolumeWriter writer, Conflict conflict) {
+    ListedContainer other = conflict.other();
+    String data = (conflict.source().startsWith("/") ? "folder " : "volume ") + conflict.source();
+    String stop = "docker stop " + other.name();
+    boolean isManaged = isManaged(writer, other);
+    TaskId task = ContainerLabels.task(other.labels()).orElse(null);
+    if (task != null
+        && (conflict.kind() == Kind.FORMER
+            || (isManaged && (other.isInSlotOf(writer.task()) || isStopping(other, task))))) {
+      return new Obstacle(
+          new Reason.AwaitingPredecessor(task),
+          "container "
+              + other.name()
+              + " writes to "
+              + data
+              + "; the task starts when that container has ended, so run "
+              + stop
+              + " if this lasts");
     }
+    String remedy;
+    if (!isManaged) {
+      remedy =
+          "the task starts when that container has ended, so run "
+              + stop
+              + directory(writer, other);
+    } else if (isOfSameService(writer, other)) {
+      remedy =
+          "give each replica its own data with max_replicas_per_node: 1, or with {{.Task.Slot}} in"
+              + " the source of the mount";
+    } else {
+      String service = ContainerLabels.serviceName(other.labels());
+      remedy =
+          "give the services separate data, or run docker service rm "
+              + service
+              + ". If that service has left its stack's file, deploy with Stacks.Leftovers.PRUNE or"
+              + " --prune";
+    }
+    return new Obstacle(
+        new Reason.AwaitingVolume(conflict.source()),
+        conflict.kind() == Kind.ABANDONED
+            ? "container "
+                + other.name()
+                + " writes to "
+                + data
+                + ", and no node manages it; "
+                + remedy
+            : "container "
+                + other.name()
+                + " runs the same program on "
+                + data
+                + "; "
+                + remedy
+                + ". If the program can share its files, give the service the label "
+                + VolumeSharing.LABEL
+                + "=true, which destroys a database");
   }
 
-  private static String describe(Conflict conflict) {
-    return "container " + conflict.other().name() + " writes to volume " + conflict.volume();
+  private boolean isStopping(ListedContainer other, TaskId id) {
+    DockerContainer own = managed.find(other.id());
+    Task task = views.get().task(id);
+    return (own != null && !own.isWanted()) || (task != null && !task.isDesiredAlive());
   }
 
-  private String alternatives(VolumeWriter writer, Conflict conflict) {
-    String directory =
-        ContainerLabels.node(conflict.other().labels())
-            .filter(node -> writer.task().scope() == null)
-            .map(server.owned().claim()::directoryOf)
-            .orElse("");
-    return (directory.isEmpty()
-            ? ""
-            : ", or use the data directory of its swarm, which is " + directory)
-        + "; if the volume is meant to have several writers, give the service the label "
-        + VolumeSharing.LABEL
-        + "=true";
+  /** Returns the advice to use the data directory of another container's swarm, if it is known. */
+  private String directory(VolumeWriter writer, ListedContainer other) {
+    return ContainerLabels.node(other.labels())
+        .filter(node -> writer.task().scope() == null)
+        .map(server.owned().claim()::directoryOf)
+        .filter(directory -> !directory.isEmpty())
+        .map(directory -> ", or use the data directory of its swarm, which is " + directory)
+        .orElse("");
   }
 }
