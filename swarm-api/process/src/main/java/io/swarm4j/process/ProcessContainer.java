@@ -16,6 +16,7 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TaskLog;
+import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.LastUsage;
 import io.swarm4j.agent.internal.LeaseGuard;
 import io.swarm4j.agent.internal.ListeningSockets;
@@ -24,6 +25,7 @@ import io.swarm4j.agent.internal.MountedShares;
 import io.swarm4j.agent.internal.Relays;
 import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.agent.internal.TaskLease;
+import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.agent.internal.VolumeUser;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
@@ -42,6 +44,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -144,7 +147,7 @@ final class ProcessContainer extends SteppedContainer implements TaskLease.Guard
     }
     image = found;
     return work.call(() -> {
-      folder.create(context.files(), spec().mounts());
+      folder.create(context.files());
       extension = runtime.extend(context, folder);
       extension.onProgress(progress);
       image = found.withPorts(extension.ports(found.ports()));
@@ -174,6 +177,7 @@ final class ProcessContainer extends SteppedContainer implements TaskLease.Guard
 
   private ContainerStatus launch() throws IOException {
     try {
+      folder.createVolumes(spec().mounts());
       extension.starting();
       return startProcess();
     } finally {
@@ -252,12 +256,42 @@ final class ProcessContainer extends SteppedContainer implements TaskLease.Guard
 
   private @Nullable List<String> localVolumes() {
     long self = ProcessHandle.current().pid();
+    // The programs of a Compose project do not keep their volumes in their node's folder.
     return FenceLabels.isSingleWriter(context.service())
+            || (!ComposeProject.includes(context.service())
+                && spec().mounts().stream().anyMatch(Mount::isLocalData))
         ? spec().mounts().stream()
             .filter(mount -> mount.isLocalData() && MountedShares.isLocal(self, folderOf(mount)))
             .map(Mount::target)
             .toList()
         : null;
+  }
+
+  @Override
+  public CompletionStage<Location> locate(String source) {
+    return work.call(() -> locate(folder.volumes().resolve(source).toAbsolutePath()));
+  }
+
+  private static Location locate(Path path) {
+    if (Files.notExists(path)) {
+      return Location.ABSENT;
+    }
+    return MountedShares.isLocal(ProcessHandle.current().pid(), path.toString())
+        ? Location.LOCAL
+        : Location.SHARED;
+  }
+
+  /** Reports the bind folders of an explicit {@code requires}. A process has no server's data. */
+  @Override
+  public CompletionStage<DataUse> dataUse() {
+    return VolumeSharing.of(context.service()).required()
+        ? work.call(() ->
+            DataUse.of(
+                context.service(),
+                DataUse.program(spec().command(), spec().args(), List.of()),
+                List.of(),
+                mount -> locate(Path.of(folderOf(mount))) == Location.SHARED))
+        : CompletableFuture.completedFuture(DataUse.NONE);
   }
 
   private String folderOf(Mount mount) {

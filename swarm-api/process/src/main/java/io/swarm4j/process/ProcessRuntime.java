@@ -113,16 +113,15 @@ public final class ProcessRuntime implements Runtime {
     this.logFiles = builder.logFiles;
     this.cgroups = Cgroups.detect();
     this.canGuard = freshStart.setsLimitMark() && LeaseGuard.supportsProcesses();
+    Map<String, String> labels =
+        new TreeMap<>(extension == null ? Map.of() : extension.engineLabels());
+    labels.put(LIMITS_LABEL, cgroups.version().name().toLowerCase(Locale.ROOT));
+    labels.put(FenceLabels.GUARD, Boolean.toString(canGuard()));
     this.description =
         Optional.ofNullable(builder.description)
             .orElseGet(() -> HostFacts.describe("swarm4j-process"))
             .withImages(new NodeDescription.Images(images.names(), false))
-            .withEngineLabels(
-                Map.of(
-                    LIMITS_LABEL,
-                    cgroups.version().name().toLowerCase(Locale.ROOT),
-                    FenceLabels.GUARD,
-                    Boolean.toString(canGuard())));
+            .withEngineLabels(labels);
     this.loop = time.newLoop("swarm-process-runtime");
     this.work = new BlockingWork(time, "swarm-process-work", loop);
     this.meter = new ProcessMeter(work);

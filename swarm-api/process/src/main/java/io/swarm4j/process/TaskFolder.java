@@ -43,11 +43,8 @@ record TaskFolder(Path disk, Path memory, Path volumes) {
     return memory.resolve("configs");
   }
 
-  /**
-   * Creates the task's folders and the folders of any new volumes, and writes the task's secret and
-   * config files.
-   */
-  void create(List<TaskFile> files, List<Mount> mounts) throws IOException {
+  /** Creates the task's folders, and writes the task's secret and config files. */
+  void create(List<TaskFile> files) throws IOException {
     Folders.createPrivate(disk);
     Folders.createPrivate(work());
     Folders.createPrivate(memory);
@@ -56,6 +53,10 @@ record TaskFolder(Path disk, Path memory, Path volumes) {
     for (TaskFile file : files) {
       Folders.write(place(file), file.content().bytes(), file.target());
     }
+  }
+
+  /** Creates the folders of the volumes that do not exist yet. */
+  void createVolumes(List<Mount> mounts) throws IOException {
     for (Mount mount : mounts) {
       if (mount.isLocalData()) {
         // The folder may exist already, because tasks that share a new volume can start

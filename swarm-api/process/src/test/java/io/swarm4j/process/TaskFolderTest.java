@@ -49,7 +49,7 @@ class TaskFolderTest {
               root.resolve("disk" + own), root.resolve("memory" + own), root.resolve("volumes"));
       try {
         together.await();
-        folder.create(List.of(), List.of(Mount.volume("data" + i, "/data")));
+        folder.createVolumes(List.of(Mount.volume("data" + i, "/data")));
       } catch (IOException refused) {
         together.reset(); // Release the other threads, which would wait for this one.
         throw new UncheckedIOException(refused);

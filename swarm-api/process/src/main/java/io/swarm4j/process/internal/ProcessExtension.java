@@ -4,6 +4,7 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.process.ProcessRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -38,6 +39,11 @@ public interface ProcessExtension extends AutoCloseable {
    */
   default Path volumes(TaskContext task, Path own) {
     return own;
+  }
+
+  /** Returns further engine labels for the node's description. */
+  default Map<String, String> engineLabels() {
+    return Map.of();
   }
 
   /** Deletes a volume of the default scope that {@link #volumes} has put into another folder. */

@@ -4,6 +4,7 @@ import io.swarm4j.NodeOptions;
 import io.swarm4j.agent.ImageNames;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.internal.VolumeSites;
 import io.swarm4j.internal.OwnedFolders;
 import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.internal.ProgramSpec;
@@ -206,6 +207,12 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
     @Override
     public Path volumes(TaskContext task, Path own) {
       return sharesVolumes(task) ? shared.folder() : own;
+    }
+
+    @Override
+    public Map<String, String> engineLabels() {
+      // All nodes with this runtime belong to one embedded swarm, and so share one folder.
+      return Map.of(VolumeSites.PROJECTS, "programs");
     }
 
     private static boolean sharesVolumes(TaskContext task) {
