@@ -73,7 +73,11 @@ final class ComposeShop implements Application {
           Swarm swarm = Swarm.builder().docker().dataDirectory(Path.of("data")).start();
           Runtime.getRuntime().addShutdownHook(new Thread(swarm::detach));
           var options = ComposeOptions.builder("shop").meaning(ComposeOptions.Meaning.COMPOSE).build();
-          swarm.stacks().deploy(ComposeFile.read(Path.of(args[0]), options), Stacks.Leftovers.PRUNE);
+          if (args.length > 1) {
+            swarm.stacks().deploy(ComposeFile.read(Path.of(args[0]), options), Stacks.Leftovers.PRUNE);
+          } else {
+            swarm.stacks().deploy(Path.of(args[0]), options);
+          }
           swarm.stacks().awaitConverged("shop", Duration.ofMinutes(5));
           swarm.services().tasks("shop_notes").stream()
               .filter(task -> task.isDesiredAlive() && task.status().container() != null)
@@ -150,6 +154,9 @@ final class ComposeShop implements Application {
             ? new ArrayList<>(List.of("sh", "-c", SCRIPT, "-"))
             : programs.command("Project", PROGRAM, setup.release);
     command.add(FOLDER + "/compose.yml");
+    if (setup.prunes) {
+      command.add("--prune");
+    }
     return command;
   }
 

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * engine stops, and how the program ends.
  *
  * <p>The sequence acts as a user who reads the log. If a start waits and advises {@code docker
- * stop}, the sequence follows that advice. After each start, the {@link Witness} must find all
- * confirmed rows in one database server, and the web service must answer.
+ * stop} or {@code PRUNE}, the sequence follows that advice. After each start, the {@link Witness}
+ * must find all confirmed rows in one database server, and the web service must answer.
  */
 final class Sequence {
   private static final Duration START_LIMIT = Duration.ofSeconds(120);
@@ -33,6 +33,7 @@ final class Sequence {
   private static final String ALL = "$(docker ps -q)";
   private static final String SERVICES = "--filter 'name=(^|[/_-])(db|postgres|web|notes)[.-]'";
   private static final Pattern REMEDY = Pattern.compile(" waits.*docker stop ([\\w.-]*\\w)");
+  private static final Pattern PRUNE = Pattern.compile(" waits.*PRUNE");
 
   private final Machine machine;
   private final Application application;
@@ -349,16 +350,30 @@ final class Sequence {
               machine.run("docker stop " + remedy.group(1));
             }
           }
-          if (!application.isUp(output)
+          if (advisesPruning(output)) {
+            return true;
+          } else if (!application.isUp(output)
               && (!ran || output.contains("Exception in thread \"main\""))) {
             throw new Violation("the start has failed:\n" + started.lastWords());
           }
           return application.isUp(output);
         });
+    if (advisesPruning(started.output())) {
+      story.add("pruned as advised");
+      end("INT");
+      setup.prunes = true;
+      start();
+      setup.prunes = false;
+      return;
+    }
     witness.checkDatabase();
     witness.checkImage(setup.databaseImage);
     witness.checkWeb(setup.database);
     application.check(started.output(), setup);
+  }
+
+  private boolean advisesPruning(String output) {
+    return !setup.prunes && !application.isUp(output) && PRUNE.matcher(output).find();
   }
 
   private interface Condition {

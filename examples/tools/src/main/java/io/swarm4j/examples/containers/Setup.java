@@ -17,6 +17,9 @@ final class Setup {
   /** Whether the application gets an empty {@code /tmp} of its own. */
   boolean privateTmp;
 
+  /** Whether this start follows the advice to prune the services that have left the file. */
+  boolean prunes;
+
   /** The release of Swarm4J that the application uses, or null for this checkout. */
   @Nullable String release;
 
