@@ -20,7 +20,9 @@ public final class EngineVolumeNames {
   private EngineVolumeNames() {}
 
   /** Returns the scope and the name by which services mount a volume, unless it is anonymous. */
-  public static Optional<Held> parse(String name) {
+  public static Optional<Held> parse(String atEngine) {
+    // A part holds an image's VOLUME below a named volume, and is protected with that volume.
+    String name = atEngine.replaceFirst("\\.part-[0-9a-f]{12}$", "");
     Matcher scoped = SCOPED.matcher(name);
     try {
       if (scoped.matches()) {
