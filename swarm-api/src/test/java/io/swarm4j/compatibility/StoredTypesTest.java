@@ -3,7 +3,7 @@ package io.swarm4j.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.swarm4j.agent.internal.RecordedVolumes;
+import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.VolumeNeeds;
 import io.swarm4j.agent.internal.VolumeReport;
 import io.swarm4j.model.StoreObject;
@@ -12,6 +12,7 @@ import io.swarm4j.store.history.Chunk;
 import io.swarm4j.store.internal.LostRevisions;
 import io.swarm4j.store.internal.QueuedRequest;
 import io.swarm4j.volume.internal.LastSlots;
+import io.swarm4j.volume.internal.ServerClaims;
 import io.swarm4j.volume.internal.VolumeProbes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -57,7 +58,8 @@ class StoredTypesTest {
     roots.put("record.lost-revisions", LostRevisions.class);
     roots.put("record.queued-request", QueuedRequest.class);
     roots.put("record.volume-probe", VolumeProbes.Question.class);
-    roots.put("volume.ledger", RecordedVolumes.Stored.class);
+    roots.put("record.server-claim", ServerClaims.Claim.class);
+    roots.put("volume.data-use", DataUse.class);
     roots.put("volume.needs", VolumeNeeds.class);
     roots.put("volume.report", VolumeReport.class);
     roots.put("snapshot", StoreObject.class);

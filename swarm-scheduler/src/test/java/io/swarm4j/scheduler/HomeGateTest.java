@@ -27,18 +27,20 @@ import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Ids;
+import io.swarm4j.volume.internal.Home;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests when a task waits for the node that has its volume, and when that wait ends. */
+/** Tests when a task waits for the node that has its cache, and when that wait ends. */
 class HomeGateTest {
   private static final SlotKey SLOT = new SlotKey.Numbered(1);
   private static final ServiceSpec WEB = ServiceSpec.of("web", "nginx");
   private static final ServiceSpec DB =
       WEB.withName("db")
+          .withLabel("swarm4j.moves.local-data", "prefers")
           .withTask(
               WEB.task()
                   .withContainer(
@@ -47,7 +49,7 @@ class HomeGateTest {
   private final Ids ids = new Ids(Chance.seeded(1));
   private final NodeId home = ids.node();
   private final StoreTransaction tx = new StoreTransaction(View.EMPTY, Instant.EPOCH, 100);
-  private final HomeGate gate = new HomeGate(PlacementOptions.DEFAULT, tx);
+  private final HomeGate gate = newGate();
   private final Service db = tx.put(Service.create(ids.service(), DB));
   private final Task pending = task(db, null, TaskState.PENDING, TaskState.RUNNING);
 
@@ -88,6 +90,14 @@ class HomeGateTest {
     return TaskWaits.isWaitingForHome(tx.task(pending.id()));
   }
 
+  private HomeGate newGate() {
+    return new HomeGate(PlacementOptions.DEFAULT, PlacementEngine.newModel(tx, PlacementOptions.DEFAULT, new Backlog()), tx);
+  }
+
+  private boolean admits(Task task) {
+    return gate.admits(task, Home.of(tx, task), tx);
+  }
+
   private String explanation() {
     return tx.task(pending.id()).status().err();
   }
@@ -96,20 +106,20 @@ class HomeGateTest {
   void taskIsAdmittedIfItsHomeIsReadyOrDownOrCannotRunIt() {
     for (NodeState state : List.of(NodeState.READY, NodeState.DOWN)) {
       setHome(state);
-      assertThat(gate.admits(pending, false, tx)).isTrue();
+      assertThat(admits(pending)).isTrue();
     }
     setHome(NodeState.UNKNOWN);
     Service elsewhere =
         tx.put(
             Service.create(ids.service(), DB.withName("b").withConstraint("node.role==manager")));
 
-    assertThat(gate.admits(task(elsewhere, null, TaskState.PENDING, TaskState.RUNNING), false, tx))
+    assertThat(admits(task(elsewhere, null, TaskState.PENDING, TaskState.RUNNING)))
         .isTrue();
   }
 
   @Test
   void explanationFollowsTheHomeAndIsWrittenOnlyWhenItChanges() {
-    assertThat(gate.admits(pending, false, tx)).isFalse();
+    assertThat(admits(pending)).isFalse();
     assertThat(explanation()).endsWith("has not reported to the new leader yet");
     int writes = tx.journal().size();
     assertThat(waitsAfterRelease(gate)).isTrue();
@@ -124,7 +134,7 @@ class HomeGateTest {
 
   @Test
   void taskWaitsUntilTheReturnedHomeHasStoppedEarlierTasksWithData() {
-    assertThat(gate.admits(pending, false, tx)).isFalse();
+    assertThat(admits(pending)).isFalse();
     Task earlier = task(db, home, TaskState.RUNNING, TaskState.SHUTDOWN);
     task(db, home, TaskState.RUNNING, TaskState.RUNNING);
     task(tx.put(Service.create(ids.service(), WEB)), home, TaskState.RUNNING, TaskState.SHUTDOWN);
@@ -142,14 +152,14 @@ class HomeGateTest {
     NodeDescription kernel = NodeDescription.UNKNOWN.withDataPathAddress("10.0.0.1");
     tx.put(setHome(NodeState.DISCONNECTED).withDescription(CrashNotice.add(kernel)));
 
-    assertThat(gate.admits(pending, false, tx)).isFalse();
+    assertThat(admits(pending)).isFalse();
     assertThat(explanation()).endsWith("has lost its connection");
   }
 
   @Test
   void newLeaderEndsTheWaitThatItsPredecessorBegan() {
-    assertThat(gate.admits(pending, false, tx)).isFalse();
-    HomeGate next = new HomeGate(PlacementOptions.DEFAULT, tx);
+    assertThat(admits(pending)).isFalse();
+    HomeGate next = newGate();
     setHome(NodeState.DOWN);
 
     assertThat(waitsAfterRelease(next)).isFalse();
@@ -159,7 +169,7 @@ class HomeGateTest {
   void workRemainsForAFullTransactionOnlyWhileATaskWaits() {
     StoreTransaction full = new StoreTransaction(View.EMPTY, Instant.EPOCH, 1);
     full.put(db);
-    assertThat(gate.admits(pending, false, tx)).isFalse();
+    assertThat(admits(pending)).isFalse();
     assertThat(gate.release(full)).isFalse();
 
     setHome(NodeState.DOWN);
@@ -167,7 +177,7 @@ class HomeGateTest {
     assertThat(gate.release(full)).isTrue();
 
     setHome(NodeState.UNKNOWN);
-    assertThat(gate.admits(pending, false, tx)).isFalse();
+    assertThat(admits(pending)).isFalse();
     tx.delete(pending.id());
     assertThat(gate.release(tx)).isTrue();
     assertThat(gate.release(full)).isTrue();

@@ -3,7 +3,7 @@ package io.swarm4j.store.codec;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.swarm4j.agent.internal.RecordedVolumes;
+import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.VolumeNeeds;
 import io.swarm4j.agent.internal.VolumeReport;
 import io.swarm4j.model.StoreObject;
@@ -12,6 +12,7 @@ import io.swarm4j.store.history.Chunk;
 import io.swarm4j.store.internal.LostRevisions;
 import io.swarm4j.store.internal.QueuedRequest;
 import io.swarm4j.volume.internal.LastSlots;
+import io.swarm4j.volume.internal.ServerClaims;
 import io.swarm4j.volume.internal.VolumeProbes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +43,8 @@ class NativeImageHintsTest {
             LostRevisions.class,
             QueuedRequest.class,
             VolumeProbes.Question.class,
-            RecordedVolumes.Stored.class,
+            DataUse.class,
+            ServerClaims.Claim.class,
             VolumeNeeds.class,
             VolumeReport.class,
             Class.forName("io.swarm4j.store.history.Steps"))) {

@@ -20,7 +20,6 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskBuilder;
-import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.Volume;
@@ -41,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how the home of a slot is derived from the stored volumes and tasks. */
-class VolumeHomesTest {
+class HomeTest {
   private static final SlotKey SLOT = new SlotKey.Numbered(1);
 
   private final Ids ids = new Ids(Chance.seeded(1));
@@ -86,14 +85,14 @@ class VolumeHomesTest {
             .build());
   }
 
-  private void volume(String name, NodeId home, String user, boolean awaited, TaskId movedBy) {
-    List<Volume.Claim> claims = List.of(new Volume.Claim(user, SLOT, name, movedBy, "w0"));
+  private void volume(String name, NodeId home, String user) {
+    List<Volume.Claim> claims = List.of(new Volume.Claim(user, SLOT, name, null, ""));
     String hostname = home.equals(first) ? "w1" : "w2";
-    tx.put(new Volume(VolumeId.of(name, home), Meta.NEW, name, home, hostname, claims, awaited));
+    tx.put(new Volume(VolumeId.of(name, home), Meta.NEW, name, home, hostname, claims, false));
   }
 
-  private NodeId home(Service service) {
-    return VolumeHomes.home(tx, service.id(), SLOT);
+  private Home home(Service service) {
+    return Home.of(tx, service, service.spec(), SLOT);
   }
 
   @Test
@@ -110,29 +109,32 @@ class VolumeHomesTest {
   }
 
   @Test
-  void ownVolumeDecidesBeforeASharedVolumeAndThenTheFirstMount() {
-    Service db = service("", "cache", "files", "data");
-    assertThat(home(db)).isNull();
-
-    volume("files", second, "web", false, null);
-    assertThat(home(db)).isEqualTo(second);
-    volume("cache", first, "web", false, null);
-    assertThat(home(db)).isEqualTo(first);
-    volume("data", second, "db", false, null);
-    assertThat(home(db)).isEqualTo(second);
+  void slotWhoseVolumesAreOnDifferentNodesWaitsForAUser() {
+    Service db = service("", "files", "data");
+    assertThat(home(db).kind()).isEqualTo(Home.Kind.NEW);
+    volume("files", second, "web");
+    assertThat(home(db).onlyNode()).isEqualTo(second);
+    volume("data", first, "db");
+    assertThat(home(db).isUndecided()).isTrue();
+    assertThat(home(db).reason()).isEqualTo("volume files is on node w2, but volume data is on node w1");
   }
 
   @ParameterizedTest
-  @CsvSource({"requires, true", "prefers, false"})
-  void taskIsPinnedToItsHomeOnlyIfItRequiresItsData(String policy, boolean pinned) {
+  @CsvSource({"'', true", "requires, true", "prefers, false"})
+  void taskIsTiedToItsNodeUnlessItsVolumeIsACache(String policy, boolean tied) {
     Service db = service(policy, "data");
-    volume("data", first, "db", false, null);
-    Task task = task(db, null, TaskState.PENDING);
+    volume("data", first, "db");
+    Home home = Home.of(tx, task(db, null, TaskState.PENDING));
+    assertThat(home.preferred()).isEqualTo(first);
+    assertThat(home.onlyNode()).isEqualTo(tied ? first : null);
+  }
 
-    assertThat(VolumeHomes.preferred(tx, task)).isEqualTo(first);
-    assertThat(VolumeHomes.requiredHome(tx, task)).isEqualTo(pinned ? first : null);
-    assertThat(VolumeHomes.requiredHome(tx, db.id(), db.spec(), SLOT))
-        .isEqualTo(pinned ? first : null);
+  @Test
+  void volumeIsNoCacheIfAnotherServiceRequiresIt() {
+    Service db = service("prefers", "data");
+    volume("data", first, "db");
+    tx.put(Service.create(ids.service(), spec("", "data").withName("backup")));
+    assertThat(home(db).onlyNode()).isEqualTo(first);
   }
 
   @ParameterizedTest
@@ -153,65 +155,33 @@ class VolumeHomesTest {
             false));
     Service db = tx.in("acme").put(Service.create(ids.service(), spec(policy, "data")));
 
-    assertThat(DataPolicies.isRequired(tx, db.id(), db.spec())).isEqualTo(required);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"requires, true, true", "requires, false, false", "prefers, true, false"})
-  void removedNodeRemainsTheHomeOnlyIfTheDataIsRequiredAndAwaited(
-      String policy, boolean awaited, boolean remains) {
-    Service db = service(policy, "data");
-    volume("data", first, "db", awaited, null);
-
-    tx.delete(first);
-
-    assertThat(home(db)).isEqualTo(remains ? first : null);
+    assertThat(DataPolicies.isRequired(tx, db)).isEqualTo(required);
   }
 
   @Test
-  void onlyATaskThatStillWaitsForItsRemovedHomeIsExplained() {
-    Service db = service("requires", "data");
-    volume("data", first, "db", true, null);
-    volume("cache", second, "db", true, null);
-    Task waiting = task(db, first, TaskState.PENDING);
-    assertThat(VolumeHomes.removedHome(tx, waiting)).isEmpty();
-
+  void removingANodeGivesNothingUp() {
+    Service db = service("", "data");
+    volume("data", first, "db");
     tx.delete(first);
-
-    assertThat(VolumeHomes.removedHome(tx, waiting))
-        .startsWith("volume data of db.1 is on node w1, which was removed");
-    assertThat(VolumeHomes.removedHome(tx, task(db, first, TaskState.ASSIGNED))).isEmpty();
-
-    tx.delete(db.id());
-    tx.delete(second);
-    Task other = task(service("requires", "cache"), second, TaskState.PENDING);
-    assertThat(VolumeHomes.removedHome(tx, other)).contains("is on node w2");
+    assertThat(home(db).isUndecided()).isTrue();
+    assertThat(home(db).text()).startsWith("volume data is on node w1, which was removed");
   }
+
 
   @Test
   void nodeIsExpectedBackWhileItIsActiveAndRestartsOrHasNotRegistered() {
     Node unknown = node(NodeState.UNKNOWN);
     NodeDescription notice = RestartNotice.add(NodeDescription.UNKNOWN, Duration.ofMinutes(1));
 
-    assertThat(DataPolicies.isExpectedBack(unknown)).isTrue();
-    assertThat(DataPolicies.isExpectedBack(node(NodeState.READY).withDescription(notice))).isTrue();
-    assertThat(DataPolicies.isExpectedBack(node(NodeState.READY))).isFalse();
+    assertThat(DataPolicies.isExpectedBack(unknown, spec(""))).isTrue();
+    assertThat(DataPolicies.isExpectedBack(node(NodeState.READY).withDescription(notice), spec(""))).isTrue();
+    assertThat(DataPolicies.isExpectedBack(node(NodeState.READY), spec(""))).isFalse();
     assertThat(
             DataPolicies.isExpectedBack(
-                unknown.withSpec(unknown.spec().withAvailability(Availability.DRAIN))))
+                unknown.withSpec(unknown.spec().withAvailability(Availability.DRAIN)), spec("")))
         .isFalse();
   }
 
-  @Test
-  void onlyTheTaskThatMovedAVolumeIsReportedAsStartedWithoutItsData() {
-    Service db = service("", "data", "unused");
-    Task moved = task(db, second, TaskState.FAILED);
-    volume("data", second, "db", false, moved.id());
-
-    assertThat(VolumeFindings.awayFromData(tx, moved))
-        .isEqualTo("it started without its data: volume data stayed on node w0");
-    assertThat(VolumeFindings.awayFromData(tx, task(db, second, TaskState.RUNNING))).isEmpty();
-  }
 
   @ParameterizedTest
   @CsvSource({"requires, true", "prefers, false"})
@@ -221,6 +191,6 @@ class VolumeHomesTest {
 
     UnrecordedVolumes.report(tx, second, List.of(new Volumes.Held(null, "data")));
 
-    assertThat(VolumeHomes.preferred(tx, task)).isEqualTo(seeks ? second : null);
+    assertThat(Home.of(tx, task).onlyNode()).isEqualTo(seeks ? second : null);
   }
 }
