@@ -18,7 +18,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.store.internal.Epochs;
 import io.swarm4j.time.VirtualTime;
 import io.swarm4j.volume.internal.PendingDeletions;
-import io.swarm4j.volume.internal.UnrecordedVolumes;
+import io.swarm4j.volume.internal.VolumeFindings;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Comparator;
@@ -83,7 +83,7 @@ class ReturningVolumesTest {
 
     assertThat(hosts(acme)).containsExactly(home);
     assertThat(acme.volumes().get("data").home()).isEqualTo(root.nodes().get(home).id());
-    assertThat(UnrecordedVolumes.findings(root.view())).isEmpty();
+    assertThat(VolumeFindings.all(root.view())).isEmpty();
   }
 
   @Test
@@ -156,14 +156,14 @@ class ReturningVolumesTest {
 
     assertThat(hosts(acme)).isEqualTo(elsewhere);
     assertThat(disk(home)).hasSize(1);
-    assertThat(UnrecordedVolumes.findings(root.view()))
+    assertThat(VolumeFindings.all(root.view()))
         .singleElement()
         .asString()
         .startsWith("node " + home + " holds a copy of volume acme/data");
 
     disk(home).clear();
     assertThat(hosts(acme)).isEqualTo(elsewhere);
-    assertThat(UnrecordedVolumes.findings(root.view())).isEmpty();
+    assertThat(VolumeFindings.all(root.view())).isEmpty();
   }
 
   @Test
@@ -231,7 +231,7 @@ class ReturningVolumesTest {
     join(home);
 
     assertThat(hosts(root)).doesNotContain(home);
-    assertThat(UnrecordedVolumes.findings(root.view()))
+    assertThat(VolumeFindings.all(root.view()))
         .singleElement()
         .asString()
         .startsWith("node " + home + " holds a copy of volume data");

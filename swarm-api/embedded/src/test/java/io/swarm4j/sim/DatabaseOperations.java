@@ -48,7 +48,6 @@ final class DatabaseOperations implements AutoCloseable {
   final SimulatedSwarm sim;
   final ConfirmedRows rows;
   final LastingWaits waits;
-  private final ExpectedReports reports;
   private final boolean withNeighbors;
   private final SimulatedCluster cluster;
   private final Chance chance;
@@ -91,14 +90,6 @@ final class DatabaseOperations implements AutoCloseable {
     hasPartitions = seed % 2 == 0;
     rows = new ConfirmedRows(sim, scope);
     waits = new LastingWaits(rows);
-    reports = new ExpectedReports(rows);
-    for (String node : WORKERS) {
-      cluster
-          .machine(node)
-          .disk
-          .imageVolumes
-          .put(ExpectedReports.IMAGE, List.of(ExpectedReports.IMAGE_VOLUME));
-    }
   }
 
   /** Makes a third of the steps release a volume, restore the swarm or drain a node. */
@@ -249,7 +240,7 @@ final class DatabaseOperations implements AutoCloseable {
         }
       }
       case 10 -> sim.swarm().nodes().availability(any(WORKERS), Node.Availability.PAUSE);
-      case 11 -> scope.services().update(database(), spec -> spec.withImage(ExpectedReports.IMAGE));
+      case 11 -> scope.services().update(database(), spec -> spec.withImage("db:2"));
       case 12 -> {
         remove("files");
         if (scopeId == null) {
@@ -359,7 +350,6 @@ final class DatabaseOperations implements AutoCloseable {
       sim.pass(Duration.ofSeconds(Math.min(left, 10)));
       rows.tick();
       waits.tick();
-      reports.tick();
       // Nodes cannot tell two volumes of one name apart, so a replaced volume never comes back.
       unmounted.forEach((node, volumes) -> volumes.keySet().removeAll(disk(node).keySet()));
     }

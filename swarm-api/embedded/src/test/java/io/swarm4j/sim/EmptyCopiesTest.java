@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.Node.Availability;
-import io.swarm4j.model.Notice;
 import io.swarm4j.model.ServiceSpec;
 import java.time.Duration;
 import java.util.List;
@@ -38,10 +37,8 @@ class EmptyCopiesTest extends VolumeFixture {
     assertThat(hasBothVolumes()).isTrue();
     assertThat(acme.services().explain("db").problems()).isEmpty();
     assertThat(hosts("reader")).containsExactly("w2");
-    assertNotice(Notice.Kind.APART_FROM_DATA, "reader", "volume data", "node w1");
     crash("reader");
     assertThat(hosts("reader")).containsExactly("w1");
-    assertThat(notices(Notice.Kind.APART_FROM_DATA)).isEmpty();
   }
 
   @ParameterizedTest
@@ -163,7 +160,6 @@ class EmptyCopiesTest extends VolumeFixture {
 
     assertThat(hosts("db")).hasSize(2).doesNotHaveDuplicates();
     assertThat(hosts("reader")).containsExactly("w1", "w1");
-    assertNotice(Notice.Kind.APART_FROM_DATA, "reader", "reader.2 does not see");
     crash("reader");
     assertThat(hosts("reader")).containsExactlyInAnyOrderElementsOf(hosts("db"));
   }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.Swarm;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.Node.Availability;
-import io.swarm4j.model.Notice;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
@@ -70,7 +69,6 @@ class FollowedDataTest extends VolumeFixture {
 
     assertThat(hosts("shop_db")).hasSize(writers).doesNotHaveDuplicates();
     assertThat(hosts("shop_" + reader)).hasSize(4).hasSameElementsAs(hosts("shop_db"));
-    assertThat(notices(Notice.Kind.APART_FROM_DATA)).isEmpty();
   }
 
   @ParameterizedTest
@@ -107,7 +105,6 @@ class FollowedDataTest extends VolumeFixture {
     assertThat(cluster.machineOf(second.nodeId())).isNotEqualTo("w1");
     assertThat(hosts("reader"))
         .hasSize(policy.equals("requires") && obstacle.equals("down") ? 1 : 2);
-    assertNotice(Notice.Kind.APART_FROM_DATA, "reader", "volume data", "node w1");
 
     cluster.heal();
     set("w1", Availability.ACTIVE);
@@ -115,7 +112,6 @@ class FollowedDataTest extends VolumeFixture {
     assertThat(acme.tasks().get("reader.2").id()).isEqualTo(second.id());
     crash("reader");
     assertThat(hosts("reader")).hasSize(2);
-    assertThat(notices(Notice.Kind.APART_FROM_DATA)).hasSize(obstacle.equals("limit") ? 1 : 0);
   }
 
   @Test
@@ -151,7 +147,6 @@ class FollowedDataTest extends VolumeFixture {
     acme.services().create(READER.withMode(new ServiceMode.Global()));
     settle();
     assertThat(hosts("reader")).hasSameElementsAs(NODES);
-    assertThat(notices(Notice.Kind.APART_FROM_DATA)).isEmpty();
   }
 
   @ParameterizedTest

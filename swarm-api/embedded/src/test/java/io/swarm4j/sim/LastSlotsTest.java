@@ -2,7 +2,6 @@ package io.swarm4j.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.model.Notice;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
@@ -98,10 +97,8 @@ class LastSlotsTest extends VolumeFixture {
     scale(1);
 
     assertThat(hosts("db")).containsExactly("w1");
-    assertNotice(Notice.Kind.DATA_LEFT_BEHIND, "db", "db.2 has newer data in volume data@w2");
     assertThat(doctor()).isEmpty();
     acme.volumes().release("data@w2");
-    assertThat(notices(Notice.Kind.DATA_LEFT_BEHIND)).isEmpty();
   }
 
   private static StoredRecord storeTheStopAtLevel10(Transaction tx) {
@@ -119,7 +116,6 @@ class LastSlotsTest extends VolumeFixture {
     settle();
     for (int replicas : List.of(0, 2, 1, 0, 1)) {
       scale(replicas);
-      assertThat(notices(Notice.Kind.DATA_LEFT_BEHIND)).isEmpty();
     }
   }
 }

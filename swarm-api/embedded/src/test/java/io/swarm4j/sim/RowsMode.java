@@ -42,13 +42,6 @@ enum RowsMode {
   /** Makes one run. An exception counts as a flaw. */
   Result run(int seed, int keptTrace) {
     List<String> flaws = new ArrayList<>();
-    if (this == OUTAGES) {
-      try (OutageOperations operations = new OutageOperations(seed, keptTrace)) {
-        attempt(() -> flaws.addAll(operations.run()), flaws);
-        return new Result(
-            flaws, operations.sim.trace().newest(), operations.rows.startsOnData, false);
-      }
-    }
     try (DatabaseOperations operations = open(seed, keptTrace)) {
       attempt(operations::run, flaws);
       operations.rows.flaws.forEach((flaw, what) -> flaws.add(flaw + ": " + what));

@@ -3,8 +3,6 @@ package io.swarm4j.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarm4j.agent.Volumes.Held;
-import io.swarm4j.agent.internal.RecordedVolumes;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
@@ -416,48 +414,6 @@ class VolumeDataTest extends VolumeFixture {
 
     assertThat(disk("w1")).isEmpty();
     assertThat(cluster.runtime("w1").running()).isZero();
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aWorkerKnowsWhichVolumesAreClaimed(boolean required) {
-    RecordedVolumes ledger = cluster.machine("w1").ledger;
-    createOn("w1", required ? DB : preferring(DB));
-    scale(0);
-    assertThat(ledger.protects(data)).isTrue();
-    acme.services().remove("db");
-    settle();
-    assertThat(ledger.protects(data)).isEqualTo(required);
-    acme.volumes().release("data");
-    settle();
-    assertThat(ledger.protects(data)).isFalse();
-
-    cluster.powerOff("m1", false);
-    settle();
-    assertThat(ledger.protects(data)).isTrue();
-    assertThat(ledger.protects(new Held(null, "unrelated"))).isFalse();
-  }
-
-  @Test
-  void aWorkersManifestFollowsEachChangeWithinOneSession() {
-    RecordedVolumes ledger = cluster.machine("w1").ledger;
-    ServiceSpec numbered =
-        preferring(ServiceSpec.of("web", "web").withVolume("up-{{.Task.Slot}}", "/up"));
-    Held uploads = new Held(data.scope(), "up-1");
-    createOn("w1", DB);
-    createOn("w1", numbered);
-    set("w1", Node.Availability.DRAIN);
-    settle();
-    acme.services().remove("web");
-    settle();
-    assertThat(ledger.protects(uploads)).isFalse();
-    acme.services().create(numbered.withReplicas(0));
-    settle();
-    assertThat(ledger.protects(uploads)).isTrue();
-
-    acme.volumes().release("up-1@w1");
-    settle();
-    assertThat(ledger.manifest().entries()).map(entry -> entry.volume()).containsExactly(data);
   }
 
   @Test

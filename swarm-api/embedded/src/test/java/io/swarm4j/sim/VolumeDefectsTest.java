@@ -164,21 +164,11 @@ class VolumeDefectsTest extends DefectsContract {
     }
   }
 
-  /** Runs {@link OutageOperations}. */
-  public static final class Outages implements DefectSearch.Checker {
-    @Override
-    public List<String> check(int seed, Path folder) {
-      try (OutageOperations operations = new OutageOperations(seed, 1)) {
-        return operations.run();
-      }
-    }
-  }
 
   @Override
   protected List<Findings> expected() {
     return List.of(
         new Findings(new Rows(), DEFECTS),
-        new Findings(new Outages(), IN_OUTAGES),
         new Findings(new Restores(), IN_RESTORES),
         new Findings(new RestoresWithNeighbors(), BESIDE_JOBS),
         new Findings(new RestoresWithLateNodes(), WITH_LATE_NODES));

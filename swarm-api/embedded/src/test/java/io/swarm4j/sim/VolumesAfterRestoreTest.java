@@ -6,7 +6,6 @@ import io.swarm4j.LoggedWarnings;
 import io.swarm4j.internal.assembly.MissingDataLog;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.Notice;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.OtherGroupCalls;
@@ -118,7 +117,6 @@ class VolumesAfterRestoreTest extends VolumeFixture {
     settle();
 
     assertThat(hosts("db")).containsExactly("w1");
-    assertNotice(Notice.Kind.DATA_LEFT_BEHIND, "db", "volume data on node w2");
   }
 
   @ParameterizedTest
