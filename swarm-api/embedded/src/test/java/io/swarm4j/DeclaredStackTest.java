@@ -129,7 +129,7 @@ class DeclaredStackTest {
   }
 
   @Test
-  void taskThatStartsWithoutItsDataIsLoggedOnce() {
+  void taskThatWaitsForItsDataIsLoggedOnceWithItsRemedy() {
     try (LoggedWarnings log = new LoggedWarnings()) {
       stacks.declare("shop", DB);
       sim.converged("db");
@@ -137,13 +137,13 @@ class DeclaredStackTest {
       assertThat(log.warnings()).isEmpty();
 
       sim.nodes().drain(home, LONG);
-      sim.pass(LONG);
-      sim.crash(sim.running("db").get(0), 1);
-      sim.pass(LONG);
+      sim.pass(LONG.multipliedBy(3));
 
       assertThat(log.warnings())
-          .containsExactly(
-              "task=db.1: it started without its data: volume rows stayed on node " + home);
+          .singleElement()
+          .asString()
+          .startsWith("task=db.1 waits: volume rows of db.1 is on node " + home)
+          .contains("swarm4j volume accept rows@" + home);
     }
   }
 }

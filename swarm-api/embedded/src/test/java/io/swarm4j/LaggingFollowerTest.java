@@ -23,11 +23,14 @@ import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
+import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Epochs;
 import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.time.VirtualTime;
 import java.lang.reflect.Method;
@@ -76,7 +79,7 @@ class LaggingFollowerTest {
           Map.entry(Scopes.class, "get list open"),
           Map.entry(Records.class, "find get kind list watch"),
           Map.entry(Rebalance.class, "await last plan"),
-          Map.entry(SwarmVolumes.class, "explain get list"),
+          Map.entry(SwarmVolumes.class, "checkRestore explain get list"),
           // These go to the task's node.
           Map.entry(Tasks.class, "attach exec explain get kill list logs signal stop usage"));
 
@@ -339,9 +342,7 @@ class LaggingFollowerTest {
                       Meta.NEW,
                       "data",
                       home.id(),
-                      "w1",
-                      List.of(),
-                      false)));
+                      "w1", List.of(new Volume.Claim("db", new SlotKey.Numbered(1), "data", null, "")), false)));
         };
     row("SwarmVolumes.delete", volume, s -> s.volumes().delete("data"), volume);
     row("SwarmVolumes.release", volume, s -> s.volumes().release("data"), volume);
@@ -350,6 +351,9 @@ class LaggingFollowerTest {
         volume,
         s -> s.volumes().accept("data@w1", "m1"),
         () -> leader.volumes().release("data@m1"));
+    Runnable restored = () -> managers.write(tx -> tx.put(Epochs.begin(View.EMPTY, tx.now()).records("swarm4j.lost-revisions").getFirst()
+        .withMeta(tx.records("swarm4j.lost-revisions").stream().map(StoredRecord::meta).findFirst().orElse(Meta.NEW))));
+    row("SwarmVolumes.confirmRestore", restored, s -> s.volumes().confirmRestore(), restored);
     row("Swarm.update", s -> limitHistory(s, 7), () -> limitHistory(leader, 3));
     Runnable older =
         () -> managers.write(tx -> tx.put(tx.cluster().withFeatureLevel(FeatureLevel.OLDEST)));

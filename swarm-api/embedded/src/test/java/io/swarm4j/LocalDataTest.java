@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 class LocalDataTest {
   private static final Duration TO_BE_DOWN = Duration.ofMinutes(1);
 
+  private static final Map<String, String> CACHE = Map.of("swarm4j.moves.local-data", "prefers");
+
   private final SimSwarm sim = SimSwarm.workers(4);
 
   @AfterEach
@@ -32,7 +34,7 @@ class LocalDataTest {
 
   @Test
   void theNextTaskOfASlotRunsWhereTheLastOneHasLeftItsData() {
-    run(db(3));
+    run(db(3).withLabels(CACHE));
     Map<String, String> before = places();
 
     // Pausing m1 makes other nodes the emptier choice at times.
@@ -53,8 +55,8 @@ class LocalDataTest {
   }
 
   @Test
-  void whereTheNodeIsRequiredTheTaskWaitsAndNamesVolumeAndNodeUntilItReturnsOrIsRemoved() {
-    run(db(1).withLabels(Map.of("swarm4j.moves.local-data", "requires")));
+  void aTaskWaitsAndNamesVolumeAndNodeUntilTheNodeReturnsOrTheVolumeIsReleased() {
+    run(db(1));
     Task task = sim.running("db").get(0);
     String home = sim.host(task);
 
@@ -79,13 +81,16 @@ class LocalDataTest {
     assertThat(sim.running("db")).isEmpty();
     sim.nodes().remove(home, true);
     sim.pass(LONG);
+    assertThat(sim.running("db")).isEmpty();
+    sim.swarm.volumes().release("data");
+    sim.pass(LONG);
     assertThat(sim.running("db")).hasSize(1);
     assertThat(sim.hosts("db")).doesNotContain(home);
   }
 
   @Test
-  void aSlotWhoseNodeIsLostStartsElsewhereUnlessItRequiresItsData() {
-    run(db(1));
+  void aCacheWhoseNodeIsLostStartsElsewhere() {
+    run(db(1).withLabels(CACHE));
     String home = sim.hosts("db").iterator().next();
 
     sim.nodes().halt(home);

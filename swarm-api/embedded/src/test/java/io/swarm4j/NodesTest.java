@@ -208,8 +208,8 @@ class NodesTest {
 
   @Test
   @Feature("P04")
-  void aTaskWithANamedVolumeMovesLikeAnyOtherAndNothingMovesTheVolume() {
-    ServiceSpec db = ServiceSpec.of("db", "mysql");
+  void aTaskWithACacheMovesLikeAnyOtherAndNothingMovesTheVolume() {
+    ServiceSpec db = ServiceSpec.of("db", "mysql").withLabel("swarm4j.moves.local-data", "prefers");
     Mount data = Mount.volume("data", "/var/lib/mysql");
     services.create(
         db.withTask(db.task().withContainer(db.task().container().withMounts(List.of(data)))));

@@ -36,7 +36,8 @@ class RestartingHomeTest {
       APP.withTask(
           APP.task()
               .withContainer(
-                  APP.task().container().withMounts(List.of(Mount.volume("data", "/data")))));
+                  APP.task().container().withMounts(List.of(Mount.volume("data", "/data")))))
+          .withLabel("swarm4j.moves.local-data", "prefers");
 
   private final SimulatedSwarm sim =
       SimulatedSwarm.builder()
@@ -91,7 +92,7 @@ class RestartingHomeTest {
 
   @ParameterizedTest
   @CsvSource({"update, w1", "scale, w1", "recreate, w1", "drain, m1"})
-  void aDatabaseStartsNeitherEmptyNorTwice(String how, String finalNode) {
+  void aCacheStartsNeitherEmptyNorTwice(String how, String finalNode) {
     // The node has room for only one such task.
     ServiceSpec spec =
         DB.withTask(DB.task().withResources(new ResourceRequirements(null, Resources.of(3, 0), 0)));

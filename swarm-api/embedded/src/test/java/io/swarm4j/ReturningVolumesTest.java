@@ -88,7 +88,7 @@ class ReturningVolumesTest {
 
   @Test
   void eachSlotReturnsToItsOwnMachineAlthoughTheVolumesHaveOneName() {
-    deploy(acme, db("db").withReplicas(2));
+    deploy(acme, db("db").withReplicas(2).withTask(db("db").task().withPlacement(db("db").task().placement().withMaxReplicasPerNode(1))));
     List<String> before = hosts(acme);
     assertThat(before).doesNotHaveDuplicates();
     before.forEach(this::remove);
@@ -141,7 +141,7 @@ class ReturningVolumesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aReleaseLetsTheTaskStartEmptyAndTheReturningCopyIsKeptAndReported(boolean removed) {
+  void aReleaseLetsTheTaskStartEmptyAndTheReturningCopyIsKeptButNotUsed(boolean removed) {
     String home = deploy(acme, db("db"));
     root.nodes().halt(home);
     if (removed) {
@@ -156,14 +156,14 @@ class ReturningVolumesTest {
 
     assertThat(hosts(acme)).isEqualTo(elsewhere);
     assertThat(disk(home)).hasSize(1);
-    assertThat(VolumeFindings.all(root.view()))
-        .singleElement()
-        .asString()
-        .startsWith("node " + home + " holds a copy of volume acme/data");
-
-    disk(home).clear();
-    assertThat(hosts(acme)).isEqualTo(elsewhere);
-    assertThat(VolumeFindings.all(root.view())).isEmpty();
+    acme.services().remove("db");
+    assertThat(hosts(acme)).isEmpty();
+    acme.volumes().delete("data");
+    acme.services().create(db("db").withConstraint("node.hostname==" + home));
+    assertThat(hosts(acme)).isEmpty();
+    assertThat(wanted(acme).getFirst().status().err()).contains("has a former or released copy");
+    acme.volumes().accept("data", home);
+    assertThat(hosts(acme)).containsExactly(home);
   }
 
   @Test
@@ -177,9 +177,8 @@ class ReturningVolumesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'', , false", "'', true, true", "acme, false, false", "acme, , true"})
-  void thePolicyDecidesWhetherTheRemovalOfANodeFreesItsSlots(
-      String name, Boolean policy, boolean waits) {
+  @CsvSource({"'', ", "'', true", "acme, false", "acme, "})
+  void theRemovalOfANodeFreesNoSlotWhateverThePolicySays(String name, Boolean policy) {
     root.update(
         root.view().cluster().meta().version(),
         root.view()
@@ -190,7 +189,7 @@ class ReturningVolumesTest {
 
     remove(deploy(scope, db("db")));
 
-    assertThat(hosts(scope)).hasSize(waits ? 0 : 1);
+    assertThat(hosts(scope)).isEmpty();
   }
 
   @Test
@@ -222,20 +221,6 @@ class ReturningVolumesTest {
         .containsExactly("");
   }
 
-  @Test
-  void theDataThatASlotHasLeftIsReportedWhenItsMachineHasJoinedAgain() {
-    String home = deploy(root, db("db").withLabels(Map.of()));
-    remove(home);
-    assertThat(hosts(root)).hasSize(1);
-
-    join(home);
-
-    assertThat(hosts(root)).doesNotContain(home);
-    assertThat(VolumeFindings.all(root.view()))
-        .singleElement()
-        .asString()
-        .startsWith("node " + home + " holds a copy of volume data");
-  }
 
   private Set<Volumes.Held> disk(String host) {
     return disks.computeIfAbsent(host, name -> new HashSet<>());
@@ -266,8 +251,7 @@ class ReturningVolumesTest {
 
   private static ServiceSpec db(String name) {
     return mounting(ServiceSpec.of(name, "db"), "data")
-        .withConstraint("node.role==worker")
-        .withLabels(Map.of("swarm4j.moves.local-data", "requires"));
+        .withConstraint("node.role==worker");
   }
 
   private static ServiceSpec mounting(ServiceSpec spec, String volume) {

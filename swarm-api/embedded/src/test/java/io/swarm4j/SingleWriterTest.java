@@ -227,7 +227,7 @@ class SingleWriterTest {
 
   @Test
   void addingAndRemovingTheLabelReplacesTheTaskWithoutAnOverlap() {
-    create(plain("db", FOLDER));
+    create(plain("db", NFS));
     Task first = running("db");
 
     swarm.services().update("db", spec -> spec.withLabel(LABEL, "/data"));
@@ -350,27 +350,27 @@ class SingleWriterTest {
   }
 
   @Test
-  void undeclaredSharedStorageIsNotReportedAsLeftBehind() {
+  void anUndeclaredFolderHasARecordButAShareHasNone() {
     create(plain("db", NFS).withMount(FOLDER.withTarget("/more")));
+    assertThat(swarm.volumes().list()).extracting(Volume::name).containsOnly("folder");
 
     sim.cluster().powerOff(machineOf(running("db")), false);
     settle();
+    assertThat(runningOnMachines()).isZero();
 
-    assertThat(explain("db"))
-        .doesNotContain("without its data")
-        .contains("may keep writing to the shared volume nfs", "share the device of volume folder");
-    assertThat(swarm.volumes().list()).extracting(Volume::name).containsOnly("folder");
+    swarm.volumes().release("folder");
+    settle();
+    assertThat(runningOnMachines()).isOne();
   }
 
   @Test
-  void anUnfencedServiceThatRequiresItsHomeStillWaitsForIt() {
-    create(plain("db", NFS).withLabel("swarm4j.moves.local-data", "requires"));
-
-    sim.cluster().powerOff(machineOf(running("db")), false);
+  void declaringAFolderAsSharedEndsItsRecord() {
+    create(plain("db", FOLDER));
+    swarm.services().update("db", spec -> spec.withLabel(LABEL, "/data"));
     settle();
-
-    assertThat(runningOnMachines()).isZero();
+    assertThat(swarm.volumes().list()).isEmpty();
   }
+
 
   @ParameterizedTest
   @ValueSource(ints = {10, 20, 40})
@@ -387,14 +387,6 @@ class SingleWriterTest {
     assertThat(sim.running("standby")).isEmpty();
   }
 
-  @Test
-  void thePlanWarnsOnlyOfAnUnfencedWriterOfASharedVolume() {
-    assertThat(swarm.services().plan(plain("db", PLUGIN)).toString()).contains("may keep writing");
-    assertThat(swarm.services().plan(plain("db", BIND)).toString())
-        .doesNotContain("may keep writing");
-    assertThat(swarm.services().plan(writer("db", PLUGIN)).toString())
-        .doesNotContain("may keep writing");
-  }
 
   private static ServiceSpec onWorkers(ServiceSpec spec) {
     return spec.withConstraint("node.role==worker");

@@ -9,6 +9,7 @@ import io.swarm4j.model.Mount;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Volume;
 import io.swarm4j.sim.InjectedFault;
 import io.swarm4j.sim.SimulatedImage;
 import java.time.Duration;
@@ -155,17 +156,14 @@ class StorageSettingsTest {
   }
 
   @Test
-  void aJobWhoseParameterSelectsALocalVolumeIsWarnedThatRunsDoNotFollowTheData() {
-    Mount chosen = Mount.volume("{{env \"DB\"}}", "/data");
-    ServiceSpec job = restore(chosen).withLabel(LOCAL_DATA, "requires");
-    swarm.services().create(job);
-    assertThat(swarm.services().explain("restore").toString()).contains("depends on a parameter");
-    assertThat(ReferenceWarnings.ofSettings(swarm.view(), job).toString())
-        .contains("depends on a parameter");
-    assertThat(
-            ReferenceWarnings.ofSettings(
-                    swarm.view(), restore(chosen.withSource("v{{.Task.Slot}}")))
-                .toString())
-        .doesNotContain("depends on a parameter");
+  void aJobWhoseParameterSelectsALocalVolumeRunsOnThatVolumesNode() {
+    swarm.services().create(restore(Mount.volume("{{env \"DB\"}}", "/data")));
+    for (String node : List.of("m1", "w1")) {
+      swarm.services().create(ServiceSpec.of("on-" + node, "db").withVolume(node, "/data").withConstraint("node.hostname==" + node));
+      sim.pass(Duration.ofMinutes(1));
+      swarm.jobs().run("restore", Map.of("DB", node));
+      sim.pass(Duration.ofMinutes(1));
+      assertThat(swarm.volumes().get(node).claims()).map(Volume.Claim::service).containsExactly("on-" + node, "restore");
+    }
   }
 }

@@ -73,13 +73,13 @@ class VolumesOfOtherSlotsTest {
       assertThat(scope.services().explain("copy").toString())
           .contains(
               "0 of 1 running",
-              mountsTwoVolumes ? "volume data-1 is on another node" : "is on node " + home);
+              mountsTwoVolumes ? "but volume data-1 is on node" : "is on node " + home);
       assertThat(scope.volumes().list()).hasSize(3);
     }
   }
 
   @Test
-  void aTaskWhoseTwoVolumesBelongToServicesOnDifferentNodesWaitsOrIsReported() {
+  void aTaskWhoseTwoVolumesBelongToServicesOnDifferentNodesWaitsEvenIfItOnlyPrefersThem() {
     try (SimulatedSwarm sim = SimulatedSwarm.builder().workers(2).start()) {
       Swarm scope = sim.swarm().scopes().create("acme", ScopeQuota.NONE);
       for (String node : List.of("w1", "w2")) {
@@ -98,12 +98,12 @@ class VolumesOfOtherSlotsTest {
       sim.pass(Duration.ofMinutes(1));
 
       assertThat(scope.services().explain("copy").toString())
-          .contains("0 of 1 running", "volume w2 is on another node");
+          .contains("0 of 1 running", "volume w1 is on node w1, but volume w2 is on node w2");
       scope
           .services()
           .update("copy", spec -> spec.withLabel("swarm4j.moves.local-data", "prefers"));
       sim.pass(Duration.ofMinutes(1));
-      assertThat(scope.services().explain("copy").toString()).contains("without its data");
+      assertThat(scope.services().explain("copy").toString()).contains("0 of 1 running");
     }
   }
 }

@@ -493,8 +493,10 @@ class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser {
   @Override
   public CompletionStage<Location> locate(String source) {
     SimulatedDisk disk = runtime.disk();
-    boolean exists =
-        disk == null || EngineVolumeNames.isFolder(source) || disk.volumes.containsKey(new Volumes.Held(context.scope(), source));
+    if (disk == null) {
+      return VolumeUser.super.locate(source);
+    }
+    boolean exists = EngineVolumeNames.isFolder(source) || disk.volumes.containsKey(new Volumes.Held(context.scope(), source));
     return CompletableFuture.completedFuture(exists ? Location.LOCAL : Location.ABSENT);
   }
 

@@ -20,7 +20,12 @@ public final class DataRemedies {
 
   /** Names the nodes of one or more copies of a volume. */
   public static String where(List<Volume> copies) {
-    return noun(copies.getFirst().name())
+    return where(copies, "");
+  }
+
+  /** Names the nodes of a volume's copies, and the slot that needs it unless that name is empty. */
+  public static String where(List<Volume> copies, String slot) {
+    return noun(copies.getFirst().name()) + (slot.isEmpty() ? "" : " of " + slot)
         + (copies.size() == 1 ? " is on node " : " is on the nodes ")
         + copies.stream().map(Volume::hostname).sorted().limit(MAX_NODES).collect(Collectors.joining(", "));
   }
@@ -55,8 +60,7 @@ public final class DataRemedies {
   public static String move(Volume copy) {
     return "copy the data to another node and run "
         + command("accept", copy.scope(), copy.qualifiedName() + " NODE")
-        + ", or start without the data after "
-        + release(copy.scope(), copy.qualifiedName());
+        + ", or " + release(copy.scope(), copy.qualifiedName());
   }
 
   public static String acceptOrDelete(Volume copy) {
@@ -67,7 +71,7 @@ public final class DataRemedies {
   /** Describes a recorded volume that its node lacks, with the remedies. */
   public static String missing(String scope, String volume, String hostname) {
     return noun(volume) + " is missing on node " + hostname
-        + "; bring its disk or its engine back, or start without the data after "
+        + "; bring its disk or its engine back, or "
         + release(scope, volume + "@" + hostname)
         + "; to restore the files, scale the service to 0 first";
   }
@@ -75,7 +79,7 @@ public final class DataRemedies {
   /** Describes a volume that another node has found on shared storage, with the remedies. */
   public static String unshared(String scope, String volume, String hostname) {
     return "volume " + volume + " was last on shared storage, which node " + hostname
-        + " lacks; create that volume there, or start without the data after " + release(scope, volume);
+        + " lacks; create that volume there, or " + release(scope, volume);
   }
 
   public static String restored(String volume) {
@@ -88,9 +92,8 @@ public final class DataRemedies {
   }
 
   private static String release(String scope, String volume) {
-    return scope.isEmpty()
-        ? command("release", scope, volume) + " or volumes().release"
-        : "docker volume rm " + volume + " or volumes().release";
+    return "release the volume with " + (scope.isEmpty() ? command("release", scope, volume) : "docker volume rm " + volume)
+        + " or volumes().release to start without the data";
   }
 
   private static String command(String name, String scope, String arguments) {

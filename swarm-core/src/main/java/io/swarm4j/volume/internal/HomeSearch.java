@@ -1,6 +1,7 @@
 package io.swarm4j.volume.internal;
 
 import io.swarm4j.agent.internal.DataRemedies;
+import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceSpec;
@@ -197,16 +198,17 @@ final class HomeSearch {
             .distinct()
             .toList();
     Volume copy = places.getFirst();
+    String slot = spec.name() + "." + first.slot();
     return nodes.isEmpty()
         ? Home.undecided(
-            DataRemedies.where(copy) + ", which was removed from the swarm",
+            DataRemedies.where(List.of(copy), slot) + ", which was removed from the swarm",
             "join that machine again under the name " + copy.hostname() + ", or " + DataRemedies.move(copy))
         : new Home(
             Home.Kind.TIED,
             nodes,
             places.size() == 1 && nodes.contains(copy.home()) ? copy.home() : null,
-            DataRemedies.where(places),
-            "make that node available, or " + DataRemedies.move(copy));
+            DataRemedies.where(places, slot),
+            "make that node available, or " + DataRemedies.move(copy) + "; a cache needs the label " + VolumeSharing.LOCAL_DATA + "=prefers");
   }
 
   /** Narrows a home to the nodes on which the fresh volumes may be created. Null permits every node. */
