@@ -72,7 +72,6 @@ public class Machine {
         .withSecret("password")
         .withEnv("POSTGRES_PASSWORD_FILE", "/run/secrets/password")
         .withVolume("shop-db", "/var/lib/postgresql/data")
-        .withLocalDataRequired()
         .withHealthCheck(HealthCheck.shell("pg_isready -h 127.0.0.1 -U postgres"));
   }
 
