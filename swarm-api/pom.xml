@@ -295,6 +295,13 @@
                   <exclude>io.swarm4j.model.NodeDescription#NodeDescription(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
                   <exclude>io.swarm4j.model.NodeDescriptionBuilder#NodeDescription(*,*,*,*,*,*,*,*,*,*,*)</exclude>
                   <exclude>io.swarm4j.model.NodeDescriptionBuilder#NodeDescription(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.Notice$Kind#UNPROTECTED_BIND_MOUNT</exclude>
+                  <exclude>io.swarm4j.model.Notice$Kind#IMAGE_VOLUME_BELOW_MOUNT</exclude>
+                  <exclude>io.swarm4j.model.Notice$Kind#DATA_LEFT_BEHIND</exclude>
+                  <exclude>io.swarm4j.model.Notice$Kind#APART_FROM_DATA</exclude>
+                  <exclude>io.swarm4j.model.Notice$Kind#GATHERED_AT_WRITER</exclude>
+                  <exclude>io.swarm4j.sim.SimulatedImage#SimulatedImage(*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.sim.SimulatedImageBuilder#SimulatedImage(*,*,*,*,*,*,*,*,*,*)</exclude>
                   <exclude>io.swarm4j.model.Scope#Scope(*,*,*,*,*,*,*)</exclude>
                   <exclude>io.swarm4j.model.ScopePolicy#ScopePolicy(*,*,*,*,*)</exclude>
                   <exclude>io.swarm4j.model.Service#Service(*,*,*,*,*,*,*,*,*,*,*)</exclude>

@@ -3,6 +3,7 @@ package io.swarm4j.compatibility;
 import static org.junit.platform.commons.support.ReflectionSupport.invokeMethod;
 
 import io.swarm4j.agent.Volumes.Held;
+import io.swarm4j.agent.internal.CopyFacts;
 import io.swarm4j.internal.jobs.CallQueue;
 import io.swarm4j.internal.workers.WorkerPauses;
 import io.swarm4j.model.Attachment;
@@ -44,15 +45,15 @@ import io.swarm4j.store.internal.Epochs;
 import io.swarm4j.store.internal.LanClaims;
 import io.swarm4j.store.internal.QueuedRequest;
 import io.swarm4j.volume.internal.JoinOrder;
-import io.swarm4j.volume.internal.LabelledVolumes;
 import io.swarm4j.volume.internal.LastSlots;
 import io.swarm4j.volume.internal.PendingDeletions;
+import io.swarm4j.volume.internal.ServerClaims;
 import io.swarm4j.volume.internal.SingleWriters;
-import io.swarm4j.volume.internal.StopgapSlots;
 import io.swarm4j.volume.internal.StorageClaims;
 import io.swarm4j.volume.internal.TaskGrants;
 import io.swarm4j.volume.internal.UnrecordedVolumes;
 import io.swarm4j.volume.internal.VolumeCopies;
+import io.swarm4j.volume.internal.VolumeMarks;
 import io.swarm4j.volume.internal.VolumeProbes;
 import io.swarm4j.write.internal.RequestReceipts;
 import java.lang.reflect.Constructor;
@@ -62,6 +63,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -120,9 +122,10 @@ final class SampleRecords {
     SingleWriters.note(tx, task);
     StorageClaims.keep(tx, task);
     LanClaims.keep(tx, task);
-    for (Object name : volumeNames(writer)) {
-      call(LabelledVolumes.class, "note", tx, task, name);
-    }
+    call(VolumeMarks.class, "setShared", tx, Scope.DEFAULT, "data");
+    call(VolumeMarks.class, "setShared", tx, Scope.DEFAULT, "logs");
+    call(VolumeMarks.class, "setFormerCopies", tx, "acme", "data");
+    ServerClaims.put(tx, new ServerClaims.Claim(task.id(), NODE, "db.1", Map.of("3f9a", "data"), List.of("kept"), false, task.id()));
     TaskGrants.setAddress(tx, task, "10.0.0.7");
     TaskGrants.withhold(tx, task(writer, 2));
 
@@ -137,11 +140,13 @@ final class SampleRecords {
             withMounts("store", Mount.volume("part-{{.Task.Slot}}", "/data"))
                 .withLabel("swarm4j.moves.local-data", "requires"));
     Volume first = volume("part-1", NODE, new Volume.Claim("store", slot(1), "part-1", null, ""));
-    StopgapSlots.creating(tx, store, new int[] {1, 2, 10});
+    
     task(store, 1);
     task(store, 2);
     LastSlots.stopping(tx, store, store.spec());
-    call(VolumeCopies.class, "startedWithout", tx, first, List.of(task(store, 1).id()));
+    List<TaskId> started = List.of(task(store, 1).id());
+    UnaryOperator<CopyFacts> change = facts -> facts.withStartedWithout(started);
+    call(VolumeCopies.class, "update", tx, first, change);
     call(VolumeProbes.class, "ask", tx, NODE, new Held(TENANT, "data"));
 
     for (String name : List.of("old", "older")) {
@@ -222,10 +227,6 @@ final class SampleRecords {
     return new SlotKey.Numbered(number);
   }
 
-  private static List<?> volumeNames(Service service) throws ClassNotFoundException {
-    Class<?> names = Class.forName("io.swarm4j.volume.internal.VolumeName");
-    return (List<?>) call(names, "of", service.id(), service.spec(), slot(1));
-  }
 
   /** Calls a static method that is not visible from this package. */
   private static Object call(Class<?> owner, String name, Object... arguments) {

@@ -132,13 +132,14 @@ class StoredRecordsTest {
     "attempts, IllegalStateException",
     "call., IllegalStateException",
     "horizon, IllegalStateException",
-    "stopgap-slots, IllegalStateException",
+    
     "task-grant, IllegalStateException",
     "lan-claim, InvalidSpecException",
     "storage-claim, InvalidSpecException",
     "unrecorded-volumes, InvalidSpecException",
     "last-slots, CorruptDataException",
     "lost-revisions, CorruptDataException",
+    "server-claim, CorruptDataException",
     "queue., CorruptDataException",
     "volume-copy, CorruptDataException",
     "volume-probe, CorruptDataException"

@@ -42,7 +42,14 @@ class StoredTypesTest {
    * The components that were added since the latest release without a feature level, each with the
    * reason why a node of that release does no harm by ignoring it.
    */
-  private static final Map<String, String> IGNORABLE = Map.of();
+  private static final Map<String, String> IGNORABLE =
+      Map.of(
+          "io.swarm4j.agent.protocol.ToManager$TaskReport.data",
+          "An older leader gives no permits, so the node does not wait for one.",
+          "io.swarm4j.agent.internal.VolumeNeeds.permit",
+          "An older node reports no server, and needs no permit.",
+          "io.swarm4j.agent.internal.VolumeNeeds$Need.cache",
+          "An older node also requires the caches of a task that requires another volume.");
 
   private final Schema code = SchemaReader.read(roots());
 

@@ -1,6 +1,7 @@
 package io.swarm4j.store;
 
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.internal.ReadSet;
@@ -44,9 +45,9 @@ final class ReadSetAccess implements ReadSet.Access {
   }
 
   @Override
-  public List<Volume> volumesOf(State state, String service) {
+  public List<Volume> volumesOf(State state, String service, @Nullable SlotKey slot) {
     StateReader reader = (StateReader) state;
-    return reader.volumes(new VolumeTable.OfService(reader.rule().scope(), service));
+    return reader.volumes(new VolumeTable.OfService(reader.rule().scope(), service, slot));
   }
 
   @Override

@@ -32,8 +32,8 @@ record VolumeTable(PersistentMap<VolumeId, Volume> byId, PersistentMap<Key, List
   /** Selects the volumes that a slot has claimed under the name that its tasks request. */
   record OfSlot(String scope, String source, SlotKey slot) implements Key {}
 
-  /** Selects the volumes that any slot of a service has claimed. */
-  record OfService(String scope, String service) implements Key {
+  /** Selects the volumes that one slot of a service has claimed, or any slot if that is null. */
+  record OfService(String scope, String service, @Nullable SlotKey slot) implements Key {
     OfService {
       service = service.toLowerCase(Locale.ROOT);
     }
@@ -97,7 +97,8 @@ record VolumeTable(PersistentMap<VolumeId, Volume> byId, PersistentMap<Key, List
       keys.add(new Named(volume.scope(), volume.name()));
       for (Volume.Claim claim : volume.claims()) {
         keys.add(new OfSlot(volume.scope(), claim.source(), claim.slot()));
-        keys.add(new OfService(volume.scope(), claim.service()));
+        keys.add(new OfService(volume.scope(), claim.service(), null));
+        keys.add(new OfService(volume.scope(), claim.service(), claim.slot()));
       }
     }
     return keys;

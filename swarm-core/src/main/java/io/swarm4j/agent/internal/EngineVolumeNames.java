@@ -17,6 +17,8 @@ public final class EngineVolumeNames {
 
   private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
 
+  private static final Pattern KEPT = Pattern.compile(".+\\.kept-[0-9a-f]{12}");
+
   private EngineVolumeNames() {}
 
   /** Returns the scope and the name by which services mount a volume, unless it is anonymous. */
@@ -37,5 +39,10 @@ public final class EngineVolumeNames {
   /** Checks whether the name of a record is the path of a bind folder. */
   public static boolean isFolder(String name) {
     return name.startsWith("/");
+  }
+
+  /** Checks whether a volume holds an image's {@code VOLUME} for one slot. No spec names such a volume. */
+  public static boolean isKept(String name) {
+    return KEPT.matcher(name).matches();
   }
 }

@@ -21,7 +21,7 @@ public record VolumeNeeds(boolean required, List<Need> volumes, @Nullable Permit
    * @param name the name by which the task mounts the volume, with placeholders expanded
    * @param hold why the leader makes the task wait, or null
    * @param formerWriters the stopping tasks on the node that must end first
-   * @param cache whether the task may start without the data
+   * @param cache whether the task may start without the data, unless its {@link DataUse} names the volume
    */
   public record Need(String name, boolean writes, @Nullable Hold hold, List<TaskId> formerWriters, boolean cache) {}
 

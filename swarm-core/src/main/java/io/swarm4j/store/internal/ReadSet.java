@@ -1,6 +1,7 @@
 package io.swarm4j.store.internal;
 
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.State;
@@ -49,7 +50,7 @@ public final class ReadSet {
 
     List<Volume> volumesNamed(State state, String name);
 
-    List<Volume> volumesOf(State state, String service);
+    List<Volume> volumesOf(State state, String service, @Nullable SlotKey slot);
 
     List<ServiceId> mounting(State state, String name);
   }

@@ -1,6 +1,7 @@
 package io.swarm4j.store.internal;
 
 import io.swarm4j.model.Service;
+import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.State;
 import java.util.List;
@@ -17,7 +18,12 @@ public final class VolumeIndex {
 
   /** Returns the volumes that slots have claimed under the name of a service. */
   public static List<Volume> claimedBy(State state, String scope, String service) {
-    return ReadSet.access().volumesOf(state.in(scope), service);
+    return ReadSet.access().volumesOf(state.in(scope), service, null);
+  }
+
+  /** Returns the volumes that one slot has claimed. */
+  public static List<Volume> claimedBy(State state, Service service, SlotKey slot) {
+    return ReadSet.access().volumesOf(state.in(service.scope()), service.name(), slot);
   }
 
   /** Returns the services whose current specs mount a name, in which the slot is not expanded. */

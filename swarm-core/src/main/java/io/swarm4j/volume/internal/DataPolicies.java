@@ -9,7 +9,6 @@ import io.swarm4j.model.NodeLabels;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.CrashNotice;
-import io.swarm4j.model.internal.MountSources;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
@@ -27,11 +26,12 @@ public final class DataPolicies {
         || service.history().stream().anyMatch(revision -> hasLocalData(revision.spec()));
   }
 
-  /** Checks whether a spec mounts a named local volume or a bind folder. */
+  /** Checks whether a spec mounts a named volume or a bind folder. Even below the volume of a plugin,
+   * the node may keep a volume of the image. */
   public static boolean hasLocalData(ServiceSpec spec) {
     // Uses a plain loop instead of a stream, because this runs for every new task.
     for (Mount mount : spec.task().container().mounts()) {
-      if (MountSources.isOnNode(mount)) {
+      if (mount.source() != null && !mount.source().isEmpty()) {
         return true;
       }
     }

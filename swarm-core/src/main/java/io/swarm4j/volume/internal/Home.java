@@ -36,12 +36,12 @@ public record Home(Kind kind, @Nullable List<NodeId> nodes, @Nullable NodeId pre
 
   /** Returns the home of a task that has not started, or that of its successor if it has. */
   public static Home of(State state, Task task) {
-    return DataPolicies.hasLocalData(state.specOf(task)) ? of(state, VolumeName.of(state, task)) : ANYWHERE;
+    return DataPolicies.hasLocalData(state.specOf(task)) ? of(state, VolumeName.withKept(state, task)) : ANYWHERE;
   }
 
   /** Returns the home of a slot's next task, if that task has the given spec. */
   public static Home of(State state, Service service, ServiceSpec spec, SlotKey slot) {
-    return DataPolicies.hasLocalData(spec) ? of(state, VolumeName.of(service, spec, slot)) : ANYWHERE;
+    return DataPolicies.hasLocalData(spec) ? of(state, VolumeName.withKept(state, service, spec, slot)) : ANYWHERE;
   }
 
   static Home of(State state, List<VolumeName> names) {

@@ -2,6 +2,7 @@ package io.swarm4j.volume.internal;
 
 import io.swarm4j.agent.internal.DataRemedies;
 import io.swarm4j.agent.internal.DataUse;
+import io.swarm4j.agent.internal.EngineVolumeNames;
 import io.swarm4j.agent.internal.VolumeNeeds;
 import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.agent.protocol.ToManager;
@@ -29,6 +30,7 @@ import io.swarm4j.store.internal.Encoded;
 import io.swarm4j.store.internal.LostRevisions;
 import io.swarm4j.store.internal.RecordFormat;
 import io.swarm4j.store.internal.RecordKind;
+import io.swarm4j.store.internal.VolumeIndex;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -170,13 +172,17 @@ public final class ServerClaims {
     List<VolumeName> names = new ArrayList<>();
     for (DataUse.Data data : use.data()) {
       if (data.kind() == DataUse.Kind.KEPT) {
-        names.add(new VolumeName(service, tx.specOf(task), task.slot(), data.source(), List.of(Mount.volume(data.source(), data.target()))));
+        names.add(VolumeName.kept(service, tx.specOf(task), task.slot(), data.source()));
       } else if (!data.shared()) {
         folders.add(FenceLabels.normalized(data.target()));
       }
     }
-    VolumeName.of(tx, task).stream()
-        .filter(name -> name.isFolder() && name.canHaveRecord())
+    for (Volume copy : exists ? VolumeIndex.claimedBy(tx, service, task.slot()) : List.<Volume>of()) {
+      if (EngineVolumeNames.isKept(copy.name()) && names.stream().noneMatch(name -> name.source().equals(copy.name()))) {
+        VolumeClaims.removeClaims(tx, copy, _ -> true); // The slot no longer has that VOLUME.
+      }
+    }
+    VolumeName.of(tx, task).stream().filter(name -> name.isFolder() && name.canHaveRecord())
         .filter(name -> name.mounts().stream().anyMatch(mount -> folders.contains(FenceLabels.normalized(mount.target()))))
         .filter(name -> exists || !VolumeClaims.isRecordedOn(tx, name, node))
         .forEach(names::add);

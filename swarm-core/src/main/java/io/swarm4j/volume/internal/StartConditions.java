@@ -2,6 +2,7 @@ package io.swarm4j.volume.internal;
 
 import io.swarm4j.agent.internal.CopyFacts;
 import io.swarm4j.agent.internal.DataRemedies;
+import io.swarm4j.agent.internal.EngineVolumeNames;
 import io.swarm4j.agent.internal.VolumeNeeds;
 import io.swarm4j.agent.internal.VolumeNeeds.Hold;
 import io.swarm4j.model.Node;
@@ -32,7 +33,7 @@ record StartConditions(State state, Map<NodeId, Map<List<String>, List<Task>>> s
 
   VolumeNeeds of(Task task) {
     Node node = state.node(Objects.requireNonNull(task.nodeId()));
-    List<VolumeName> names = VolumeName.of(state, task);
+    List<VolumeName> names = VolumeName.withKept(state, task);
     Home home = Home.of(state, names);
     List<VolumeNeeds.Need> needs = new ArrayList<>();
     for (VolumeName name : names) {
@@ -45,7 +46,7 @@ record StartConditions(State state, Map<NodeId, Map<List<String>, List<Task>>> s
                 name.isWritten(),
                 hold == null ? null : new Hold(hold),
                 name.isWritten() && !name.isFolder() ? formerWriters(task, name) : List.of(),
-                cache));
+                cache || EngineVolumeNames.isKept(name.source())));
       }
     }
     return new VolumeNeeds(needs.stream().anyMatch(need -> !need.cache()), needs, ServerClaims.permit(state, task));
@@ -61,7 +62,7 @@ record StartConditions(State state, Map<NodeId, Map<List<String>, List<Task>>> s
       return cache || name.isLabelled() ? null : DataRemedies.unshared(task.scope(), volume, node.hostname());
     } else if (!home.admits(node.id())) {
       return home.text();
-    } else if (cache || name.isFolder()) {
+    } else if (cache || name.isFolder() || EngineVolumeNames.isKept(volume)) {
       return null;
     }
     Volume copy = VolumeClaims.on(state, task.scope(), volume, node);

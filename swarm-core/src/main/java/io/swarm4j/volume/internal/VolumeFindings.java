@@ -95,7 +95,7 @@ public final class VolumeFindings {
     Map<String, List<Volume>> byNode = new TreeMap<>();
     if (DataPolicies.hasLocalData(service.spec())) {
       state.slotsOf(service.id()).stream()
-          .flatMap(slot -> VolumeName.of(service, service.spec(), slot).stream())
+          .flatMap(slot -> VolumeName.withKept(state, service, service.spec(), slot).stream())
           .filter(name -> name.slot() instanceof SlotKey.Numbered && VolumeClaims.canRecord(state, name) && !DataPolicies.isCache(state, name))
           .flatMap(name -> Stream.ofNullable(VolumeClaims.own(state, name)))
           .filter(copy -> Sites.nodesOf(state, copy, service.spec()).size() <= 1)

@@ -11,6 +11,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.MountSources;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.VolumeIndex;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +43,24 @@ record VolumeName(Service service, ServiceSpec spec, SlotKey slot, String source
   static List<VolumeName> of(State state, Task task) {
     Service service = state.service(task.serviceId());
     return service == null ? List.of() : of(service, SharedStorage.specOf(state, task), task.slot());
+  }
+
+  /** Returns the names that a slot mounts, followed by the recorded volumes that its node keeps for it. */
+  static List<VolumeName> withKept(State state, Service service, ServiceSpec spec, SlotKey slot) {
+    List<VolumeName> names = new ArrayList<>(of(service, spec, slot));
+    VolumeIndex.claimedBy(state, service, slot).stream()
+        .filter(copy -> EngineVolumeNames.isKept(copy.name()))
+        .forEach(copy -> names.add(kept(service, spec, slot, copy.name())));
+    return names;
+  }
+
+  static List<VolumeName> withKept(State state, Task task) {
+    Service service = state.service(task.serviceId());
+    return service == null ? List.of() : withKept(state, service, SharedStorage.specOf(state, task), task.slot());
+  }
+
+  static VolumeName kept(Service service, ServiceSpec spec, SlotKey slot, String name) {
+    return new VolumeName(service, spec, slot, name, List.of(Mount.volume(name, "/" + name)));
   }
 
   String scope() {
