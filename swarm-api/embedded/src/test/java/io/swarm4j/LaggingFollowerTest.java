@@ -17,6 +17,7 @@ import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.SecretSpec;
@@ -29,8 +30,8 @@ import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
-import io.swarm4j.store.View;
-import io.swarm4j.store.internal.Epochs;
+import io.swarm4j.store.internal.Encoded;
+import io.swarm4j.store.internal.LostRevisions;
 import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.time.VirtualTime;
 import java.lang.reflect.Method;
@@ -350,9 +351,17 @@ class LaggingFollowerTest {
         "SwarmVolumes.accept",
         volume,
         s -> s.volumes().accept("data@w1", "m1"),
-        () -> leader.volumes().release("data@m1"));
-    Runnable restored = () -> managers.write(tx -> tx.put(Epochs.begin(View.EMPTY, tx.now()).records("swarm4j.lost-revisions").getFirst()
-        .withMeta(tx.records("swarm4j.lost-revisions").stream().map(StoredRecord::meta).findFirst().orElse(Meta.NEW))));
+        () -> {
+          leader.volumes().release("data@m1");
+          volume.run();
+        });
+    Payload unconfirmed = Encoded.of(LostRevisions.class, new LostRevisions(List.of(), true));
+    Runnable restored =
+        () -> managers.write(tx -> {
+          StoredRecord record = StoredRecord.of(Scope.DEFAULT, "swarm4j.lost-revisions", "all", unconfirmed);
+          StoredRecord present = tx.record(record.id());
+          tx.put(present == null ? record : record.withMeta(present.meta()));
+        });
     row("SwarmVolumes.confirmRestore", restored, s -> s.volumes().confirmRestore(), restored);
     row("Swarm.update", s -> limitHistory(s, 7), () -> limitHistory(leader, 3));
     Runnable older =

@@ -70,7 +70,7 @@ class VolumeListingTest {
     listings = 0;
     create("requires");
     assertThat(restart().state()).isEqualTo(TaskState.RUNNING);
-    assertThat(listings).isEqualTo(2);
+    assertThat(listings).as("two starts, and two periodic listings in 34 s").isEqualTo(4);
   }
 
   @Test

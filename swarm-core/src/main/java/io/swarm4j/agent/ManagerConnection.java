@@ -114,7 +114,7 @@ final class ManagerConnection {
       Listener listener) {
     this.node = node;
     this.runtime = runtime;
-    this.volumes = new VolumeInventory(runtime, loop);
+    this.volumes = new VolumeInventory(runtime, loop, this::beatSoon);
     this.deleter = new VolumeDeleter(runtime, loop);
     this.loop = loop;
     this.backoff = new RegistrationDelays(chance);
@@ -449,6 +449,13 @@ final class ManagerConnection {
     listener.opened(session, Objects.requireNonNull(link));
     if (closing) {
       beat();
+    }
+  }
+
+  /** Sends the next heartbeat at once, unless one is still unanswered. */
+  private void beatSoon() {
+    if (hasSession() && unansweredBeats == 0) {
+      planBeat(Duration.ZERO);
     }
   }
 

@@ -185,7 +185,7 @@ final class VolumeGate {
     for (String name : required) {
       if (located.get(name) == Location.ABSENT) {
         if (!reported) {
-          var _ = agent.volumes().list(); // The leader learns of the loss from the list.
+          agent.volumes().report(); // The leader learns of the loss from the list.
         }
         return waitFor(name, DataRemedies.missing(run.assignment().task().scope(), name, agent.runtime().describe().hostname()));
       }

@@ -44,6 +44,7 @@ final class VolumeInventory {
 
   private final Runtime runtime;
   private final Loop loop;
+  private final Runnable heartbeat;
   private final RecordedVolumes records;
   private List<VolumeManifest.Probe> probes = List.of();
   private long listingMark;
@@ -60,7 +61,9 @@ final class VolumeInventory {
   private @Nullable VolumeReport sentReport;
   private @Nullable VolumeReport confirmedReport;
 
-  VolumeInventory(Runtime runtime, Loop loop) {
+  /** Creates an inventory that runs {@code heartbeat} when the leader should get its list at once. */
+  VolumeInventory(Runtime runtime, Loop loop, Runnable heartbeat) {
+    this.heartbeat = heartbeat;
     this.runtime = runtime;
     this.loop = loop;
     this.records = RuntimeWithRecords.recordsOf(runtime);
@@ -107,9 +110,16 @@ final class VolumeInventory {
       confirmed = null; // The leader does not know which of those volumes the node still has.
       sent = null;
     }
-    if (released || !probes.isEmpty() || (removed == null && !manifest.entries().isEmpty())) {
+    if (released || !probes.isEmpty()) {
+      report();
+    } else if (removed == null && !manifest.entries().isEmpty()) {
       var _ = list();
     }
+  }
+
+  /** Lists the volumes and sends the result at once, because a task or a user may be waiting for it. */
+  void report() {
+    var _ = list().thenRun(heartbeat);
   }
 
   /**

@@ -158,7 +158,12 @@ public final class VolumeClaims {
       }
       Volume here = tx.volume(VolumeId.of(name.scope(), name.on(node, null), node.id()));
       if (!name.canHaveRecord()) {
-        Stream.ofNullable(own(tx, name)).forEach(former -> VolumeCatalog.forget(tx, former));
+        Volume former = own(tx, name);
+        if (former != null && former.claims().stream().allMatch(name::isOfSlot)) {
+          VolumeCatalog.forget(tx, former);
+        } else if (former != null) {
+          removeClaims(tx, former, name::isOfSlot);
+        }
       } else if (name.mounts().stream().noneMatch(mount -> Objects.requireNonNull(local).contains(FenceLabels.normalized(mount.target())))) {
         VolumeMarks.setShared(tx, name.scope(), name.source());
         if (here != null) {

@@ -164,7 +164,7 @@ class HomeTest {
     volume("data", first, "db");
     tx.delete(first);
     assertThat(home(db).isUndecided()).isTrue();
-    assertThat(home(db).text()).startsWith("volume data is on node w1, which was removed");
+    assertThat(home(db).text()).startsWith("volume data of db.1 is on node w1, which was removed");
   }
 
 
