@@ -364,6 +364,13 @@ class SingleWriterTest {
   }
 
   @Test
+  void thePlanWarnsOnlyOfAnUnfencedWriterOfASharedVolume() {
+    assertThat(swarm.services().plan(plain("db", PLUGIN)).toString()).contains("may keep writing");
+    assertThat(swarm.services().plan(plain("db", BIND)).toString()).doesNotContain("may keep writing");
+    assertThat(swarm.services().plan(writer("db", PLUGIN)).toString()).doesNotContain("may keep writing");
+  }
+
+  @Test
   void declaringAFolderAsSharedEndsItsRecord() {
     create(plain("db", FOLDER));
     swarm.services().update("db", spec -> spec.withLabel(LABEL, "/data"));

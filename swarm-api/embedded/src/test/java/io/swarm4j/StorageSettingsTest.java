@@ -158,7 +158,7 @@ class StorageSettingsTest {
   @Test
   void aJobWhoseParameterSelectsALocalVolumeRunsOnThatVolumesNode() {
     swarm.services().create(restore(Mount.volume("{{env \"DB\"}}", "/data")));
-    for (String node : List.of("m1", "w1")) {
+    for (String node : List.of("w1", "w2")) {
       swarm.services().create(ServiceSpec.of("on-" + node, "db").withVolume(node, "/data").withConstraint("node.hostname==" + node));
       sim.pass(Duration.ofMinutes(1));
       swarm.jobs().run("restore", Map.of("DB", node));

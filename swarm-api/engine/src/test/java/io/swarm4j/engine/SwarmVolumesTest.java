@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.process.ProcessRuntime;
 import java.net.InetAddress;
@@ -64,7 +65,7 @@ class SwarmVolumesTest {
     run(swarm, spec("db", "w1", "data"));
     assertThat(listed("")).containsExactly("data");
 
-    run(swarm, spec("copy", "m1", "data"));
+    run(swarm, spec("copy", "m1", "data").withMode(new ServiceMode.Global()));
 
     assertThat(listed("")).containsExactly("data", "data@w1");
     assertThat(fixture.get("/volumes/data").json().at("/Status/Node").asText()).isEqualTo("m1");
@@ -126,6 +127,9 @@ class SwarmVolumesTest {
         assertThat(report.at("/Warnings/0").asText()).startsWith("kept data");
         processes.services().remove("db");
         assertThat(processes.await(view -> view.services().isEmpty(), LIMIT)).isTrue();
+        report = requests.post("/volumes/prune?filters=%7B%22all%22%3A%5B%22true%22%5D%7D", "").json();
+        assertThat(report.path("VolumesDeleted")).as("the volume of a removed service").isEmpty();
+        processes.volumes().release("data");
       }
       switch (way) {
         case "java" -> processes.nodes().volumes("m1").remove("data").toCompletableFuture().join();

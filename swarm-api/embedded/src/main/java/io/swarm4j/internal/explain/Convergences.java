@@ -6,6 +6,7 @@ import io.swarm4j.PortProblem;
 import io.swarm4j.ServiceAccount;
 import io.swarm4j.ServiceAccount.Standing;
 import io.swarm4j.ServiceHealth;
+import io.swarm4j.internal.admission.ConcurrentVolumeWriters;
 import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.model.Hold;
 import io.swarm4j.model.JobRun;
@@ -39,6 +40,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -404,13 +406,15 @@ public record Convergences(
   }
 
   /**
-   * Returns the problems of a service, followed by the warnings about the writers of its storage.
+   * Returns the problems of a service, followed by the warnings about the writers of its storage. Those about two writers are omitted
+   * if the service has not converged and has no other problem, because they would then look like the cause.
    */
   private List<Problem> problemsAndRemarks(Service service, boolean converged) {
     List<Problem> all = new ArrayList<>(converged ? remarks(service) : problems(service));
-    String writers = converged ? ServerClaims.sharingReplicas(view, service, true) : "";
-    if (!writers.isEmpty()) {
-      all.add(new Problem(null, service.name(), TaskState.RUNNING, null, writers));
+    if (converged || !all.isEmpty()) {
+      Stream.of(ConcurrentVolumeWriters.warning(service.spec()), ServerClaims.sharingReplicas(view, service, true))
+          .filter(warning -> !warning.isEmpty())
+          .forEach(warning -> all.add(new Problem(null, service.name(), TaskState.RUNNING, null, warning)));
     }
     for (String warning : WriterWarnings.of(view.in(service.scope()), service.spec())) {
       all.add(new Problem(null, service.name(), TaskState.RUNNING, null, warning));

@@ -11,6 +11,7 @@ import io.swarm4j.ServicePlan.Kind;
 import io.swarm4j.ServicePlan.Step;
 import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.admission.ConcurrentVolumeWriters;
 import io.swarm4j.internal.assembly.Components;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.LeavingTasks;
@@ -53,6 +54,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -268,7 +271,11 @@ public final class DryRun implements AutoCloseable {
         course.steps,
         course.fewestRunning,
         outcome == null ? convergences().timedOut(id, HORIZON) : outcome,
-        update == null || before == null ? "" : update.message());
+        Stream.of(
+                update == null || before == null ? "" : update.message(),
+                ConcurrentVolumeWriters.warning(after.spec()))
+            .filter(text -> !text.isEmpty())
+            .collect(Collectors.joining("; ")));
   }
 
   private static Kind kind(@Nullable Service before, Service after) {
