@@ -2,608 +2,441 @@ package io.swarm4j.sim;
 
 import io.swarm4j.SimulatedSwarm;
 import io.swarm4j.Swarm;
+import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.Volumes.Held;
+import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
-import io.swarm4j.model.Node;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
-import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Judges the data on the simulated disks. Each task of a service appends rows to the volumes that
- * it may write, and each task that starts must find the rows that users expect.
- *
- * <p>A writer expects the rows of its slot, and a service that leaves zero replicas must return to
- * the rows that it last confirmed. A reader or a job <em>follows</em> the writer. It expects the
- * rows of the writer's slot with its own number if that slot exists, and otherwise those of the
- * writer's lowest or last slot.
+ * Judges the data on the simulated disks. Each writing task appends rows to its volumes, and a row
+ * is <em>confirmed</em> once the leader knows the task as running, because clients reach the task
+ * only then. A task that requires its data must start on all confirmed rows, unless an operator has
+ * decided otherwise. No server may run twice on its data.
  *
  * <p>This class knows only the disks, the tasks and what users have asked for. It reads none of the
- * swarm's records of volumes. {@link LastingWaits} and {@link ExpectedReports} build on it, and
- * {@link KnownLimits} says what they excuse.
+ * swarm's records of volumes, so the caller must report each decision of an operator.
  */
 final class ConfirmedRows {
   static final String POLICY = "swarm4j.moves.local-data";
 
+  /** The image whose program is a server. It must declare {@link #SERVER_DATA} as a volume. */
+  static final String SERVER = "db";
+
+  static final String SERVER_DATA = "/data";
+
+  /** The place of the volumes that all machines mount. */
+  private static final String SHARE = "the share";
+
   enum Flaw {
     EMPTY_VOLUME,
-    OUTDATED_COPY,
-    OUTDATED_SLOT,
-    BACKUP_WITHOUT_DATA,
-    NEEDLESSLY_APART,
-    SECOND_WRITER,
+    FORMER_COPY,
+    WRONG_SLOT,
+    DELETED_DATA,
+    SECOND_SERVER,
     KILLED_WRITER,
     NEEDLESS_WAIT,
     REFUSED_REMEDY,
-    UNREPORTED_LOSS,
-    UNREPORTED_READER,
-    UNREPORTED_COPY,
-    UNREPORTED_BIND_MOUNT,
-    UNREPORTED_IMAGE_VOLUME
+    UNREPORTED_WAIT
   }
 
-  /** A confirmed row, with the machine on which users expect it. */
-  record Row(int id, String volume, int slot, String machine) {
-    Copy copy() {
-      return new Copy(volume, machine);
+  /** A volume or a bind folder on one machine. */
+  record Copy(String volume, String machine) {
+    boolean isFolder() {
+      return volume.startsWith("/");
+    }
+
+    @Override
+    public String toString() {
+      return volume + "@" + machine;
     }
   }
 
-  /**
-   * One volume of a task.
-   *
-   * @param slot the number by which the slots of different services share the volume
-   */
-  record Access(String service, String volume, int slot, boolean writable, boolean job) {
-    boolean follows() {
-      return job || !writable;
-    }
-  }
+  /** One volume of one slot. The slot of a global service is named after its machine. */
+  private record Slot(String service, String name, String volume) {}
 
-  /** A copy for which a task has been assigned to a machine. */
-  record Use(Access access, String machine) {
-    Copy copy() {
-      return new Copy(access.volume, machine);
-    }
-  }
-
-  /** A volume on one machine. */
-  record Copy(String volume, String machine) {}
+  private record Use(Slot slot, Copy copy) {}
 
   final Map<Flaw, String> flaws = new TreeMap<>();
-  final Set<Use> uses = new LinkedHashSet<>();
-  final Set<Copy> accepted = new LinkedHashSet<>();
-
-  /** The copies that a disk has lost, even if a task has since created an empty one. */
-  final Set<Copy> lost = new HashSet<>();
-
-  /** The tasks that have started without their rows, until the swarm has reported that. */
-  final Set<SimulatedContainer> losses = new LinkedHashSet<>();
-
-  /** The rows that a writer has left on another machine. */
-  final List<Row> abandoned = new ArrayList<>();
-
-  final KnownLimits limits;
-  final SimulatedSwarm sim;
-  final Swarm scope;
-  private final ScopeId scopeId;
-  private final List<Row> rows = new ArrayList<>();
-  private final Set<Copy> created = new HashSet<>();
-  private final Set<TaskId> assigned = new HashSet<>();
-
-  /** The copies that a job has got without missing any rows, and so may keep its data. */
-  private final Set<Use> ownedByJobs = new HashSet<>();
-
-  /** The slots that the writer of each volume had last, by the source of the writer's mount. */
-  private final Map<String, SortedSet<Integer>> lastSlots = new HashMap<>();
-
-  private final Map<String, Duration> lastUnavailable = new HashMap<>();
-  private Set<ServiceId> withSlots = Set.of();
-  private int lastRow;
   int startsOnData;
+
+  private final SimulatedSwarm sim;
+  private final SimulatedCluster cluster;
+  private final ScopeId scopeId;
+  private final Map<Copy, Set<Integer>> folders = new HashMap<>();
+
+  /** The confirmed rows of each copy that nobody has given up. */
+  private final Map<Copy, Set<Integer>> current = new LinkedHashMap<>();
+
+  /** The copy on which each slot has last served clients. */
+  private final Map<Slot, Copy> homes = new LinkedHashMap<>();
+
+  /** The copies that an operator has permitted to each slot without a home. */
+  private final Set<Copy> chosen = new HashSet<>();
+
+  /** The copies for which tasks have been assigned, and whether each slot was free to take it. */
+  private final Map<Use, Boolean> assigned = new LinkedHashMap<>();
+
+  /** The names for which users have asked for several copies, or for a cache. */
+  private final Set<String> spread = new HashSet<>();
+
+  private final Set<Copy> lost = new HashSet<>();
+  private final Set<String> preferring = new HashSet<>();
+  private final Map<String, Duration> requiredSince = new HashMap<>();
+  private int lastRow;
 
   ConfirmedRows(SimulatedSwarm sim, Swarm scope) {
     this.sim = sim;
-    this.scope = scope;
-    limits = new KnownLimits(this, sim.cluster());
+    cluster = sim.cluster();
     scopeId = scope.scope().isEmpty() ? null : sim.swarm().scopes().get(scope.scope()).id();
-    sim.cluster().supervision().onStart(this::starting);
-    sim.cluster().supervision().onCommit(this::committed);
+    cluster.supervision().onStart(this::starting);
+    cluster.supervision().onCommit(this::committed);
   }
 
-  /** Notes the nodes that are unavailable only between two observations. */
   private void committed(Commit commit) {
+    View view = commit.after();
+    view.services().stream().filter(service -> !service.isRemoved()).forEach(this::notePolicy);
     for (Change change : commit.changes()) {
-      if (change.before() instanceof Node node && !node.isSchedulable()) {
-        lastUnavailable.put(node.hostname(), sim.elapsed());
+      if (change.after() instanceof Task task && task.isDesiredAlive() && task.holdsNode()) {
+        String machine = cluster.machineOf(task.nodeId());
+        if (machine == null || view.service(task.serviceId()) == null) {
+          continue;
+        }
+        if (task.state() == TaskState.RUNNING) {
+          running(machine).stream()
+              .filter(container -> container.task().equals(task.id()))
+              .forEach(container -> serve(container, machine));
+        } else if (!task.state().isBefore(TaskState.ASSIGNED)) {
+          assign(view, task, machine);
+        }
       }
     }
   }
 
-  View view() {
-    return sim.cluster().view();
+  private void notePolicy(Service service) {
+    if ("prefers".equals(service.spec().labels().get(POLICY))) {
+      preferring.add(service.name());
+    } else if (preferring.remove(service.name())) {
+      requiredSince.put(service.name(), sim.elapsed());
+    }
   }
 
-  boolean requires(Task task) {
-    Service service = view().service(task.serviceId());
-    return service != null && !"prefers".equals(service.spec().labels().get(POLICY));
+  /** Checks whether a service prefers its data, or did so when a start that is under way began. */
+  private boolean prefers(String service) {
+    Duration since = requiredSince.get(service);
+    return preferring.contains(service)
+        || (since != null && sim.elapsed().minus(since).toSeconds() < 1);
   }
 
-  private static Stream<Mount> volumes(ServiceSpec spec) {
-    return spec.task().container().mounts().stream().filter(Mount::isLocalData);
+  private boolean isCache(Slot slot) {
+    return prefers(slot.service)
+        && homes.keySet().stream()
+            .filter(other -> other.volume.equals(slot.volume))
+            .allMatch(other -> prefers(other.service));
   }
 
-  /** Returns the volumes of a task. A volume whose name has a number holds one slot's rows. */
-  List<Access> accesses(Task task, ServiceSpec spec) {
-    boolean job = spec.mode().isJob();
-    int number = job && requires(task) ? 1 : Math.max(1, ((SlotKey.Numbered) task.slot()).number());
-    return volumes(spec)
-        .map(mount ->
-            new Access(
-                spec.name(),
-                mount.source().replace("{{.Task.Slot}}", task.slot().toString()),
-                mount.source().contains("-") ? 1 : number,
-                !mount.readOnly(),
-                job))
+  private static List<Mount> localMounts(ServiceSpec spec) {
+    return spec.task().container().mounts().stream()
+        .filter(mount -> mount.driverOptions().isEmpty())
         .toList();
   }
 
-  List<Access> accesses(SimulatedContainer task) {
-    return accesses(task.context().task(), task.context().service());
+  private static Use use(Task task, ServiceSpec spec, Mount mount, String machine) {
+    String volume = mount.source().replace("{{.Task.Slot}}", task.slot().toString());
+    String slot = spec.mode().isGlobal() ? machine : task.slot().toString();
+    return new Use(
+        new Slot(spec.name(), slot, volume),
+        new Copy(volume, mount.driverOptions().isEmpty() ? machine : SHARE));
   }
 
-  /** Returns the rows in a machine's volume, or null if the machine lacks that volume. */
-  Set<Integer> content(String machine, String volume) {
-    return sim.cluster().machine(machine).disk.volumes.get(new Held(scopeId, volume));
+  /** Notes whether a slot may take a copy, which other slots may have filled by its start. */
+  private void assign(View view, Task task, String machine) {
+    ServiceSpec spec = view.specOf(task);
+    boolean onePerNode =
+        spec.task().placement().maxReplicasPerNode() == 1
+            && view.service(task.serviceId()).spec().mode()
+                instanceof ServiceMode.Replicated(int replicas)
+            && replicas > 1;
+    for (Mount mount : localMounts(spec)) {
+      Use use = use(task, spec, mount, machine);
+      if (onePerNode || spec.mode().isGlobal() || prefers(spec.name())) {
+        spread.add(use.copy.volume);
+      }
+      boolean exists = assigned.keySet().stream().anyMatch(other -> other.copy.equals(use.copy));
+      List<Copy> others = filledBeside(use.copy);
+      boolean mayTake =
+          others.isEmpty()
+              || spec.mode().isGlobal()
+              || (exists && (onePerNode || !spec.task().placement().constraints().isEmpty()))
+              || (onePerNode && others.stream().allMatch(other -> isTaken(other, use.slot)));
+      assigned.merge(use, mayTake, Boolean::logicalOr);
+    }
   }
 
-  boolean exists(Row row) {
-    Set<Integer> content = content(row.machine, row.volume);
-    return content != null && content.contains(row.id);
+  /** Checks whether another replica of a slot's service may keep its data on a copy's machine. */
+  private boolean isTaken(Copy copy, Slot slot) {
+    return chosen.contains(copy)
+        || assigned.keySet().stream()
+            .filter(use -> use.slot.service.equals(slot.service))
+            .anyMatch(
+                use -> !use.slot.name.equals(slot.name) && use.copy.machine.equals(copy.machine));
   }
 
-  List<Row> rowsOf(String volume, int slot) {
-    return rows.stream().filter(row -> row.volume.equals(volume) && row.slot == slot).toList();
+  /** Returns the other copies of a volume that have confirmed rows. */
+  private List<Copy> filledBeside(Copy copy) {
+    return filled(copy.volume).stream().filter(other -> !other.equals(copy)).toList();
   }
 
-  /** Returns the rows that users expect a task to find in a volume. */
-  List<Row> expected(Access access) {
-    // Nothing says which slot's rows count in a volume that no service writes to any more.
-    boolean open =
-        access.follows()
-            && !lastSlots.containsKey(access.volume)
-            && Stream.concat(
-                        rows.stream()
-                            .filter(row -> row.volume.equals(access.volume))
-                            .map(Row::slot),
-                        uses.stream()
-                            .map(Use::access)
-                            .filter(its -> !its.follows() && its.volume.equals(access.volume))
-                            .map(Access::slot))
-                    .distinct()
-                    .count()
-                > 1;
-    return open ? List.of() : rowsOf(access.volume, expectedSlot(access));
+  /** Returns the copies of a volume that have confirmed rows. */
+  List<Copy> filled(String volume) {
+    return current.keySet().stream()
+        .filter(copy -> copy.volume.equals(volume) && !current.get(copy).isEmpty())
+        .toList();
   }
 
-  int expectedSlot(Access access) {
-    SortedSet<Integer> slots = lastSlots.get(access.volume);
-    return !access.follows() || slots == null || slots.contains(access.slot)
-        ? access.slot
-        : slots.first();
+  private void starting(String machine, SimulatedContainer container) {
+    TaskContext context = container.context();
+    for (Mount mount : localMounts(context.service())) {
+      Use use = use(context.task(), context.service(), mount, machine);
+      if (isCache(use.slot)) {
+        startCache(use);
+      } else {
+        judge(use, context.name() + " on " + use.copy);
+      }
+    }
+    Copy data = serverData(container, machine);
+    for (String other : data == null ? List.<String>of() : cluster.machines()) {
+      running(other).stream()
+          .filter(rival -> !rival.equals(container) && data.equals(serverData(rival, other)))
+          .forEach(rival ->
+              found(
+                  Flaw.SECOND_SERVER,
+                  context.name() + " beside " + rival.context().name() + " on " + data));
+    }
+    // Each simulated writer stops within its grace period, so only a kill gives such a code.
+    if (context.service().task().container().mounts().stream().anyMatch(m -> !m.readOnly())) {
+      container
+          .exit()
+          .thenAccept(exit -> {
+            if (exit.code() > 128) {
+              found(Flaw.KILLED_WRITER, context.name());
+            }
+          });
+    }
   }
 
-  boolean isOwnedByJob(Access access, String machine) {
-    return ownedByJobs.contains(new Use(access, machine));
+  private void judge(Use use, String what) {
+    Copy copy = use.copy;
+    Set<Integer> content = content(copy);
+    Copy home = homes.get(use.slot);
+    Set<Integer> expected = rowsOf(home == null || rowsOf(home).isEmpty() ? copy : home);
+    boolean isPermitted =
+        chosen.contains(copy) || (copy.equals(home) && !expected.isEmpty());
+    boolean avoidsData =
+        !filledBeside(copy).isEmpty()
+            && !(spread.contains(copy.volume) && assigned.getOrDefault(use, false));
+    boolean isGivenUp = !content.isEmpty() && rowsOf(copy).isEmpty() && !copy.isFolder();
+    if (!content.containsAll(expected) || (!isPermitted && (avoidsData || isGivenUp))) {
+      found(content.isEmpty() ? Flaw.EMPTY_VOLUME : Flaw.FORMER_COPY, what);
+    }
+    startsOnData += expected.isEmpty() ? 0 : 1;
+  }
+
+  /** Applies the choice that {@code prefers} stands for, which permits any copy. */
+  private void startCache(Use use) {
+    spread.add(use.copy.volume);
+    chosen.add(use.copy);
+    homes.remove(use.slot);
+    filledBeside(use.copy).stream().filter(copy -> !homes.containsValue(copy)).forEach(this::waive);
+    current.put(use.copy, new TreeSet<>(content(use.copy)));
+  }
+
+  /** Returns the data of a container that runs the server, or null for any other container. */
+  private static Copy serverData(SimulatedContainer container, String machine) {
+    ServiceSpec spec = container.context().service();
+    ContainerSpec program = spec.task().container();
+    return program.mounts().stream()
+        .filter(_ -> program.image().startsWith(SERVER) && program.args().isEmpty())
+        .filter(mount -> !mount.readOnly() && mount.target().equals(SERVER_DATA))
+        .map(mount -> use(container.context().task(), spec, mount, machine).copy)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Lets a container that clients can reach confirm a row in each volume that it may write. */
+  private void serve(SimulatedContainer container, String machine) {
+    TaskContext context = container.context();
+    for (Mount mount : localMounts(context.service())) {
+      Use use = use(context.task(), context.service(), mount, machine);
+      // The swarm protects a bind folder only once a server has used it.
+      if (use.copy.isFolder()
+          && !current.containsKey(use.copy)
+          && serverData(container, machine) == null) {
+        continue;
+      }
+      homes.put(use.slot, use.copy);
+      lost.remove(use.copy);
+      Set<Integer> rows = current.computeIfAbsent(use.copy, _ -> new TreeSet<>(content(use.copy)));
+      if (!mount.readOnly()) {
+        content(use.copy).add(++lastRow);
+        rows.add(lastRow);
+      }
+    }
+  }
+
+  /** Checks that no confirmed row has vanished, and lets each running writer confirm another. */
+  void tick() {
+    current.keySet().stream()
+        .filter(copy -> !lost.contains(copy) && cluster.machines().contains(copy.machine))
+        .filter(copy -> !isIntact(copy))
+        .forEach(copy -> found(Flaw.DELETED_DATA, copy.toString()));
+    View view = cluster.view();
+    for (String machine : cluster.machines()) {
+      for (SimulatedContainer container : running(machine)) {
+        Task task = view.task(container.task());
+        if (task != null
+            && task.isDesiredAlive()
+            && task.state() == TaskState.RUNNING
+            && task.nodeId().equals(cluster.node(machine))) {
+          serve(container, machine);
+        }
+      }
+    }
   }
 
   List<SimulatedContainer> running(String machine) {
-    return sim.cluster().runtime(machine).containers().stream()
+    return cluster.runtime(machine).containers().stream()
         .filter(SimulatedContainer::isRunning)
         .toList();
   }
 
-  boolean isAvailable(String machine) {
-    return sim.cluster().running().contains(machine)
-        && view().nodes().stream()
-            .anyMatch(node -> node.hostname().equals(machine) && node.isSchedulable());
+  private Set<Integer> rowsOf(Copy copy) {
+    return current.getOrDefault(copy, Set.of());
   }
 
-  private void starting(String machine, SimulatedContainer task) {
-    observe();
-    if (view().service(task.context().task().serviceId()) == null) {
-      return;
-    }
-    for (Access access : accesses(task)) {
-      String what = task.context().name() + " on " + access.volume + "@" + machine;
-      Set<Integer> found = content(machine, access.volume);
-      List<Row> expected = expected(access);
-      List<Row> lacking = expected.stream().filter(row -> !found.contains(row.id)).toList();
-      startsOnData += !expected.isEmpty() && lacking.isEmpty() ? 1 : 0;
-      uses.removeIf(use -> use.access.equals(access) && !access.follows());
-      uses.add(new Use(access, machine));
-      created.add(new Copy(access.volume, machine));
-      if (access.job && access.writable && lacking.isEmpty()) {
-        ownedByJobs.add(new Use(access, machine));
-      }
-      boolean overlooked =
-          lacking.stream()
-              .allMatch(row -> limits.mayOverlook(row, task.task(), new Use(access, machine)));
-      if (!lacking.isEmpty()
-          && !overlooked
-          && !isOwnedByJob(access, machine)
-          && !(access.follows() && awaitsWriter(access.volume, machine))) {
-        startedWithout(task, access, machine, what);
-      }
-      if (access.job && access.writable && isUsedByWriter(new Copy(access.volume, machine))) {
-        ownedByJobs.add(new Use(access, machine));
-      }
-      if (!access.follows()) {
-        boolean requires = requires(task.context().task());
-        abandoned.removeIf(row -> row.volume.equals(access.volume) && row.machine.equals(machine));
-        if (!lacking.isEmpty()) {
-          forgetSharedCopies(access.volume);
-          lastUnavailable.put(machine, sim.elapsed()); // Followers were placed before this move.
-        }
-        lacking.stream().filter(this::exists).limit(1).forEach(abandoned::add);
-        if (!requires && limits.lateNodes.hasRestored()) {
-          forgetSharedCopies(access.volume);
-        }
-        rows.removeAll(lacking);
-        // The readers that have arrived before the writer now see its rows.
-        running(machine).stream()
-            .filter(other -> accesses(other).stream().allMatch(Access::follows))
-            .filter(
-                other -> accesses(other).stream().anyMatch(its -> its.volume.equals(access.volume)))
-            .forEach(losses::remove);
-        // A job keeps a copy once it has shared that copy with the writer.
-        uses.stream()
-            .filter(use -> use.access.job && use.access.writable)
-            .filter(use -> use.copy().equals(new Copy(access.volume, machine)))
-            .forEach(ownedByJobs::add);
-        limits.writerStarted(new Use(access, machine), requires, lacking, overlooked);
-        rows.replaceAll(
-            row -> expected.contains(row) ? new Row(row.id, row.volume, row.slot, machine) : row);
-        // Each simulated writer stops within its grace period, so only a kill makes it fail.
-        task.exit()
-            .thenAccept(exit -> {
-              if (exit.code() > 128) {
-                found(Flaw.KILLED_WRITER, what);
-              }
-            });
-      }
-      if (access.writable
-          && running(machine).stream().anyMatch(other -> conflict(task, other, access))) {
-        found(Flaw.SECOND_WRITER, what);
-      }
+  private boolean isIntact(Copy copy) {
+    return content(copy).containsAll(rowsOf(copy));
+  }
+
+  /** Checks whether a machine has a volume. Each machine has every folder. */
+  boolean exists(Copy copy) {
+    return copy.isFolder() || disk(copy.machine).containsKey(new Held(scopeId, copy.volume));
+  }
+
+  Map<Held, Set<Integer>> disk(String machine) {
+    return cluster.machine(machine).disk.volumes;
+  }
+
+  /** Returns the rows on the disk, of which a missing volume has none. */
+  Set<Integer> content(Copy copy) {
+    return copy.isFolder()
+        ? folders.computeIfAbsent(copy, _ -> new TreeSet<>())
+        : disk(copy.machine).getOrDefault(new Held(scopeId, copy.volume), new TreeSet<>());
+  }
+
+  /** Overwrites a copy with the given rows, as a user with access to the machine can. */
+  void write(Copy copy, Set<Integer> rows) {
+    if (copy.isFolder()) {
+      folders.put(copy, new TreeSet<>(rows));
+    } else {
+      disk(copy.machine).put(new Held(scopeId, copy.volume), new TreeSet<>(rows));
     }
   }
 
-  /** Checks whether a slot of a service keeps its rows in a copy, even if that slot is removed. */
-  private boolean isUsedByWriter(Copy copy) {
-    return uses.stream().anyMatch(use -> !use.access.follows() && use.copy().equals(copy));
+  /** Returns the copies for which any task has been assigned, unless they have been given up. */
+  Set<Copy> inUse() {
+    Set<Copy> copies = new LinkedHashSet<>(current.keySet());
+    assigned.keySet().forEach(use -> copies.add(use.copy));
+    copies.addAll(chosen);
+    return copies;
   }
 
-  /** Checks whether a task now writes the rows of a slot. */
-  boolean isWritten(String volume, int slot) {
-    return sim.cluster().machines().stream()
-        .flatMap(machine -> running(machine).stream())
-        .filter(this::serves)
-        .flatMap(task -> accesses(task).stream())
-        .anyMatch(
-            access -> !access.follows() && access.volume.equals(volume) && access.slot == slot);
+  /** Checks whether a user would put old files back, because no task has used their place since. */
+  boolean mayReturn(Copy copy, Set<Integer> files) {
+    return files.containsAll(rowsOf(copy)) && (!rowsOf(copy).isEmpty() || !inUse().contains(copy));
+  }
+
+  /** Records that something other than the swarm has removed volumes from a machine. */
+  void lostOn(String machine) {
+    current.keySet().stream()
+        .filter(copy -> copy.machine.equals(machine) && !isIntact(copy))
+        .forEach(lost::add);
+  }
+
+  /** Records that an operator has released or deleted a copy. */
+  void givenUp(Copy copy) {
+    current.remove(copy);
+    chosen.remove(copy);
+    homes.values().removeIf(copy::equals);
+    assigned.keySet().removeIf(use -> use.copy.equals(copy));
+  }
+
+  /** Records that an operator no longer relies on a copy, although tasks may still use it. */
+  void waive(Copy copy) {
+    givenUp(copy);
+    chosen.add(copy);
+  }
+
+  /** Records that an operator has declared a copy to be the data. */
+  void accepted(Copy copy) {
+    chosen.add(copy);
+    current.put(copy, new TreeSet<>(content(copy)));
+  }
+
+  /** Records that an operator has accepted one copy in place of another. */
+  void moved(Copy from, Copy to) {
+    // The task of a global service stays on its machine.
+    homes.replaceAll(
+        (slot, home) -> home.equals(from) && !slot.name.equals(from.machine) ? to : home);
+    if (assigned.keySet().stream()
+        .noneMatch(use -> use.copy.equals(from) && use.slot.name.equals(from.machine))) {
+      givenUp(from);
+    }
+    accepted(to);
+  }
+
+  /** Forgets the rows that no disk has any more, of which nobody can warn after a restore. */
+  void forgetLost() {
+    List.copyOf(current.keySet()).stream().filter(copy -> !isIntact(copy)).forEach(this::waive);
   }
 
   /**
-   * Checks whether a writer that only prefers its data is about to start on a machine. A follower
-   * there sees the rows with which that writer continues, and the writer's own start is judged.
+   * Records that an operator has confirmed a restore. The operator thereby returns to the copies of
+   * the backup, but not for a volume whose rows have since been confirmed in another copy.
+   *
+   * @param ofBackup the copies that were {@linkplain #inUse in use} at the time of the backup
    */
-  private boolean awaitsWriter(String volume, String machine) {
-    return view().tasks().stream()
-        .filter(task -> task.isDesiredAlive() && task.state().isBefore(TaskState.RUNNING))
-        .filter(
-            task -> task.nodeId() != null && view().node(task.nodeId()).hostname().equals(machine))
-        .filter(task -> !view().specOf(task).mode().isJob() && !requires(task))
-        .anyMatch(task ->
-            volumes(view().specOf(task))
-                .filter(mount -> !mount.readOnly())
-                .map(mount -> mount.source().replace("{{.Task.Slot}}", task.slot().toString()))
-                .anyMatch(volume::equals));
-  }
-
-  private void startedWithout(SimulatedContainer task, Access access, String machine, String what) {
-    boolean requires = requires(task.context().task());
-    if (!access.follows()) {
-      if (requires) {
-        found(
-            content(machine, access.volume).isEmpty() ? Flaw.EMPTY_VOLUME : Flaw.OUTDATED_COPY,
-            what);
-      }
-      losses.add(task);
-    } else if (requires
-        && isBound(task, access)
-        && !limits.mayStayApart(task.task(), new Copy(access.volume, machine))) {
-      found(Flaw.BACKUP_WITHOUT_DATA, what);
-    } else if (couldHaveJoinedItsRows(task, access, machine)) {
-      found(Flaw.NEEDLESSLY_APART, what);
-    } else if (isBound(task, access)
-        && !limits.mayNotReport(
-            task.task(), requires, new Copy(access.volume, machine), expected(access).get(0))) {
-      losses.add(task);
+  void restoreConfirmed(Set<Copy> ofBackup) {
+    homes.clear();
+    ofBackup.stream().filter(copy -> ofBackup.containsAll(filled(copy.volume))).forEach(chosen::add);
+    chosen.addAll(current.keySet());
+    for (String machine : cluster.machines()) {
+      disk(machine).keySet().stream()
+          .filter(volume -> filled(volume.name()).isEmpty())
+          .forEach(volume -> chosen.add(new Copy(volume.name(), machine)));
     }
-  }
-
-  /**
-   * Checks whether a reader must wait for its rows if it requires them. That holds for the rows of
-   * its own number, and for a numbered volume only while the reader has one replica.
-   */
-  private boolean isBound(SimulatedContainer task, Access access) {
-    ServiceMode mode = view().service(task.context().task().serviceId()).spec().mode();
-    return !access.writable
-        && expectedSlot(access) == access.slot
-        && !(access.volume.contains("-")
-            && mode instanceof ServiceMode.Replicated replicated
-            && replicated.replicas() > 1);
-  }
-
-  /**
-   * Checks whether the machine with a follower's rows has been available for a while, and no other
-   * volume ties the follower to another machine.
-   */
-  private boolean couldHaveJoinedItsRows(SimulatedContainer task, Access access, String machine) {
-    String home = expected(access).get(0).machine;
-    Duration unavailable = lastUnavailable.getOrDefault(home, Duration.ZERO);
-    return isAvailable(home)
-        && ownedByJobs.stream().noneMatch(use -> use.access.equals(access))
-        && !limits.mayNotFollow(
-            task.task(), new Use(access, machine), new Copy(access.volume, home))
-        && !lost.contains(new Copy(access.volume, home))
-        && sim.elapsed().minus(unavailable).toSeconds() > 30
-        && expected(access).stream().allMatch(this::exists)
-        && uses.stream()
-            .filter(use -> !use.access.volume.equals(access.volume) && !use.machine.equals(home))
-            .noneMatch(use ->
-                accesses(task).stream().anyMatch(own -> own.volume.equals(use.access.volume)));
-  }
-
-  /**
-   * Checks whether a writer must not start beside another container. Replicas of one service may
-   * share a volume, and so may a job and a service that has not given the volume up.
-   */
-  private boolean conflict(SimulatedContainer task, SimulatedContainer other, Access access) {
-    Task first = task.context().task();
-    Task second = other.context().task();
-    if (first.id().equals(second.id())
-        || other.context().service().mode().isJob()
-        || accesses(other).stream()
-            .noneMatch(its -> its.writable && its.volume.equals(access.volume))) {
-      return false;
-    } else if (!access.job) {
-      return !first.serviceId().equals(second.serviceId()) || first.slot().equals(second.slot());
-    }
-    Service service = view().service(second.serviceId());
-    if (service != null && isOvertaken(first, service)) {
-      return false;
-    }
-    return service == null
-        || service.isRemoved()
-        || service.spec().mode().equals(new ServiceMode.Replicated(0));
-  }
-
-  /** Checks whether a service has changed while the start of an older task was under way. */
-  private boolean isOvertaken(Task task, Service service) {
-    return task.generation() < service.meta().version()
-        && Duration.between(service.meta().updatedAt(), sim.cluster().time().now()).toMillis() < 10;
-  }
-
-  /** Notes the slots of the writers and the assignments of tasks. Call it after each operation. */
-  @SuppressWarnings("ReferenceEquality")
-  void observe() {
-    Set<ServiceId> now = new HashSet<>();
-    for (Service service : view().services()) {
-      SortedSet<Integer> slots =
-          view().tasksOf(service.id()).stream()
-              .filter(task -> task.desiredState() != TaskState.REMOVE)
-              .map(task -> ((SlotKey.Numbered) task.slot()).number())
-              .collect(Collectors.toCollection(TreeSet::new));
-      List<String> written =
-          volumes(service.spec()).filter(mount -> !mount.readOnly()).map(Mount::source).toList();
-      if (slots.isEmpty()
-          || written.isEmpty()
-          || service.isRemoved()
-          || service.spec().mode().isJob()) {
-        continue;
-      }
-      now.add(service.id());
-      String main = written.get(written.size() - 1);
-      SortedSet<Integer> before = lastSlots.getOrDefault(main, slots);
-      if (!withSlots.contains(service.id())
-          && !limits.mayResumeElsewhere(written)
-          && !before.containsAll(slots)
-          && before.stream().anyMatch(slot -> !slots.contains(slot) && hasRows(main, slot))) {
-        found(Flaw.OUTDATED_SLOT, service.name() + " has " + slots + " after " + before);
-      }
-      if (!before.equals(slots)) {
-        limits.slotsChanged();
-      }
-      lastSlots.values().removeIf(others -> others == before);
-      written.forEach(source -> lastSlots.put(source, slots));
-    }
-    withSlots = now;
-    for (Task task : view().tasks()) {
-      if (task.holdsNode()
-          && !task.state().isBefore(TaskState.ASSIGNED)
-          && assigned.add(task.id())) {
-        String machine = sim.cluster().machineOf(task.nodeId());
-        for (Access access : accesses(task, view().specOf(task))) {
-          uses.add(new Use(access, machine));
-          if (access.job
-              && access.writable
-              && expected(access).stream().allMatch(row -> row.machine.equals(machine))) {
-            ownedByJobs.add(new Use(access, machine));
-          }
-          if (!access.follows() && expected(access).isEmpty()) {
-            // A user has given up the slot's newer rows, so the slot returns to this copy.
-            abandoned.removeIf(row -> row.copy().equals(new Copy(access.volume, machine)));
-          }
-        }
-      }
-    }
-    limits.observe(rows);
-    uses.stream()
-        .filter(use -> content(use.machine, use.access.volume) != null)
-        .forEach(use -> created.add(use.copy()));
-    for (Copy copy : created) {
-      if (content(copy.machine, copy.volume) == null) {
-        lost.add(copy);
-      }
-    }
-    sim.cluster().machines().stream()
-        .filter(machine -> !isAvailable(machine))
-        .forEach(machine -> lastUnavailable.put(machine, sim.elapsed()));
-  }
-
-  private boolean hasRows(String source, int slot) {
-    return !rowsOf(source.replace("{{.Task.Slot}}", "" + slot), source.contains("-") ? 1 : slot)
-        .isEmpty();
-  }
-
-  /** Lets each writer that serves clients confirm a row. */
-  void tick() {
-    observe();
-    for (String machine : sim.cluster().machines()) {
-      for (SimulatedContainer task : running(machine)) {
-        for (Access access : accesses(task)) {
-          if (!access.follows()
-              && serves(task)
-              && !limits.isUnknownToLeader(view().task(task.task()))) {
-            content(machine, access.volume).add(++lastRow);
-            rows.add(new Row(lastRow, access.volume, access.slot, machine));
-          }
-        }
-      }
-    }
-  }
-
-  /** Checks whether a container is wanted. After a restore, its task may run on another node. */
-  boolean serves(SimulatedContainer container) {
-    Task task = view().task(container.task());
-    return container.isRunning()
-        && task != null
-        && task.isDesiredAlive()
-        && (task.state() != TaskState.RUNNING
-            || task.nodeId().equals(container.context().task().nodeId()));
-  }
-
-  /** Forgets a volume that a user has given up. */
-  void givenUp(String volume, String machine) {
-    rows.removeIf(row -> row.volume.equals(volume) && row.machine.equals(machine));
-    abandoned.removeIf(row -> row.volume.equals(volume) && row.machine.equals(machine));
-    uses.removeIf(use -> use.access.volume.equals(volume) && use.machine.equals(machine));
-    // A job that had started away from the released data now keeps its copy.
-    uses.stream()
-        .filter(use -> use.access.volume.equals(volume) && use.access.job && use.access.writable)
-        .forEach(ownedByJobs::add);
-    rows.addAll(limits.givenUp(new Copy(volume, machine)));
-    abandoned.removeAll(rows);
-    forgetSharedCopies(volume);
-    accepted.remove(new Copy(volume, machine));
-    lost.remove(new Copy(volume, machine));
-    created.remove(new Copy(volume, machine));
-    losses.clear();
-  }
-
-  private void forgetSharedCopies(String volume) {
-    abandoned.removeIf(row -> row.volume.equals(volume) && limits.isInSharedCopy(row));
-  }
-
-  /** Records that a user has copied a volume, and has accepted the copy. */
-  void moved(String volume, String from, String to) {
-    rows.replaceAll(row ->
-        row.volume.equals(volume) && row.machine.equals(from)
-            ? new Row(row.id, volume, row.slot, to)
-            : row);
-    // The user has also chosen this copy for the slots whose data another service has left in it.
-    rows.removeIf(row ->
-        row.volume.equals(volume)
-            && !row.machine.equals(to)
-            && limits.isReplacedBy(new Copy(volume, from), row));
-    List<Use> moving =
-        uses.stream()
-            .filter(use -> use.access.volume.equals(volume) && use.machine.equals(from))
-            .toList();
-    moving.forEach(uses::remove);
-    moving.forEach(use -> uses.add(new Use(use.access, to)));
-    moving.stream()
-        .filter(ownedByJobs::contains)
-        .forEach(use -> ownedByJobs.add(new Use(use.access, to)));
-    created.add(new Copy(volume, to));
-    limits.accepted(new Copy(volume, to));
-    lost.remove(new Copy(volume, to));
-    accepted.remove(new Copy(volume, from));
-    accepted.add(new Copy(volume, to));
-    abandoned.removeIf(row -> row.volume.equals(volume) && row.machine.equals(to));
-  }
-
-  /** Records that a machine has a lost volume again. */
-  void returned(String volume, String machine) {
-    if (!limits.mayCountAsReplaced(new Copy(volume, machine))) {
-      lost.remove(new Copy(volume, machine));
-    }
-    lastUnavailable.put(machine, sim.elapsed());
-  }
-
-  /** Records a restore, after which services have the slots of the backup. */
-  void restored() {
-    lastSlots.clear();
-    abandoned.clear();
-    limits.restored();
-  }
-
-  void backedUp() {
-    limits.lateNodes.backedUp(rows);
-  }
-
-  /** Returns the machines on which users expect rows of a volume. */
-  List<String> machinesOf(String volume) {
-    return rows.stream()
-        .filter(row -> row.volume.equals(volume))
-        .map(Row::machine)
-        .distinct()
-        .toList();
   }
 
   void found(Flaw flaw, String what) {
-    sim.cluster().note(flaw + ": " + what);
+    cluster.note(flaw + ": " + what);
     flaws.putIfAbsent(flaw, what + " at " + sim.elapsed());
-  }
-
-  /** Checks whether a copy has all rows that users expect in a machine's volume. */
-  boolean areAllIn(String volume, String machine, Set<Integer> copy) {
-    return rows.stream()
-        .filter(row -> row.volume.equals(volume) && row.machine.equals(machine))
-        .allMatch(row -> copy.contains(row.id));
   }
 }

@@ -1,0 +1,356 @@
+package io.swarm4j.sim;
+
+import io.swarm4j.SimulatedSwarm;
+import io.swarm4j.Swarm;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Placement;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.sim.ConfirmedRows.Copy;
+import io.swarm4j.sim.ConfirmedRows.Flaw;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Chance;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * An operator who reads what the swarm says about volumes, checks it against the machines, and
+ * follows its advice. Each decision is reported to {@link ConfirmedRows}, and so is each message
+ * that is absent, untrue or of no use.
+ */
+final class CarefulOperator {
+  /** The time after which the doctor must report a wait. It covers the missed heartbeats. */
+  private static final Duration LASTING = Duration.ofSeconds(70);
+
+  private static final int MAX_REMEDIES = 25;
+  private static final Pattern NAME = Pattern.compile("(?:volume|folder) (?:acme/)?([^ ,;]+)");
+  private static final Pattern SILENT = Pattern.compile("node (\\w+) has not ");
+  private static final Pattern MISSING = Pattern.compile("volume (\\S+) is missing on node (\\w+)");
+  private static final Pattern SEVERAL =
+      Pattern.compile("(\\S+) is on the nodes ([\\w, ]+); choose a node's copy");
+  private static final Pattern FORMER =
+      Pattern.compile("node (\\w+) has a former or released copy of volume (\\S+);");
+  private static final Pattern MOVE = Pattern.compile("accept .*?(\\S+)@(\\w+) NODE");
+  private static final Pattern RIVAL = Pattern.compile("docker service rm (\\w+)");
+  private static final Pattern CONSTRAINED = Pattern.compile("constraint \\S+ of service (\\w+)");
+
+  /** The number of waits for which the operator has carried out a remedy. */
+  int remedies;
+
+  private final SimulatedSwarm sim;
+  private final Swarm scope;
+  private final ConfirmedRows rows;
+  private final Chance chance;
+  private final Map<TaskId, Duration> unreportedSince = new HashMap<>();
+
+  CarefulOperator(SimulatedSwarm sim, Swarm scope, ConfirmedRows rows, Chance chance) {
+    this.sim = sim;
+    this.scope = scope;
+    this.rows = rows;
+    this.chance = chance;
+  }
+
+  /** Lets time pass, in which writers confirm rows and the operator asks the doctor. */
+  void pass(int seconds) {
+    for (int left = seconds; left > 0; left -= 10) {
+      sim.pass(Duration.ofSeconds(Math.min(left, 10)));
+      rows.tick();
+      askDoctor();
+    }
+  }
+
+  /** Returns the tasks that should run and do not, other than those that await a dependency. */
+  private List<Task> waiting() {
+    return sim.cluster().view().tasks().stream()
+        .filter(task -> task.isDesiredAlive() && task.state().isBefore(TaskState.RUNNING))
+        .filter(task -> !(task.status().reason() instanceof Reason.Waiting))
+        .filter(task -> !(task.status().reason() instanceof Reason.CrashLoop))
+        .toList();
+  }
+
+  private void askDoctor() {
+    View view = sim.cluster().view();
+    List<Task> waiting = waiting().stream().filter(task -> fitsWithoutData(view, task)).toList();
+    unreportedSince.keySet().retainAll(waiting.stream().map(Task::id).toList());
+    String report = waiting.isEmpty() ? "" : problems();
+    for (Task task : waiting) {
+      Duration since = unreportedSince.computeIfAbsent(task.id(), _ -> sim.elapsed());
+      if (report.contains(view.nameOf(task) + " waits")) {
+        unreportedSince.remove(task.id());
+      } else if (sim.elapsed().minus(since).compareTo(LASTING) > 0) {
+        rows.found(Flaw.UNREPORTED_WAIT, describe(task));
+      }
+    }
+  }
+
+  private String problems() {
+    return sim.swarm().doctor().check().stream().filter(each -> !each.isHealthy()).toList() + "";
+  }
+
+  private static boolean fitsWithoutData(View view, Task task) {
+    Placement placement = view.specOf(task).task().placement();
+    return view.nodes().stream()
+        .filter(node -> node.isSchedulable() && placement.allows(node))
+        .filter(node -> !(task.slot() instanceof SlotKey.OnNode(NodeId id)) || id.equals(node.id()))
+        .anyMatch(node ->
+            placement.maxReplicasPerNode() == 0
+                || view.tasksOn(node.id()).stream()
+                    .filter(other -> other.serviceId().equals(task.serviceId()))
+                    .noneMatch(other -> other.holdsNode() && !other.id().equals(task.id())));
+  }
+
+  private String describe(Task task) {
+    return "%s is %s: %s: %s"
+        .formatted(
+            sim.cluster().view().nameOf(task),
+            task.state(),
+            task.status().reason(),
+            task.status().err());
+  }
+
+  /** Carries out remedies until every task runs. All machines must be available. */
+  void endWaits() {
+    for (int round = 0; rows.flaws.isEmpty(); round++) {
+      // A rolling update and a stopping server need some time, but no remedy.
+      List<Task> before = List.of();
+      for (int i = 0; i < 20 && !waiting().equals(before); i++) {
+        before = waiting();
+        pass(20);
+      }
+      if (before.isEmpty()) {
+        return;
+      }
+      Task task = before.stream().filter(each -> !isBehindOwnSlot(each)).findFirst().orElse(null);
+      String what = describe(task == null ? before.getFirst() : task);
+      sim.cluster().note("the operator reads: " + what);
+      try {
+        if (task == null || round == MAX_REMEDIES || !applyRemedy(task, task.status().err())) {
+          rows.found(Flaw.NEEDLESS_WAIT, what);
+        }
+        remedies++;
+      } catch (SwarmException refused) {
+        rows.found(Flaw.REFUSED_REMEDY, what + ": " + refused.getMessage());
+      }
+      pass(10);
+    }
+  }
+
+  private static boolean isBehindOwnSlot(Task task) {
+    return task.status().reason() instanceof Reason.AwaitingPredecessor;
+  }
+
+  /** Carries out a remedy that a message names. Returns false if the message justifies no wait. */
+  private boolean applyRemedy(Task task, String message) {
+    String service = sim.cluster().view().specOf(task).name();
+    Matcher missing = MISSING.matcher(message);
+    Matcher several = SEVERAL.matcher(message);
+    Matcher former = FORMER.matcher(message);
+    Matcher rival = RIVAL.matcher(message);
+    Matcher constrained = CONSTRAINED.matcher(message);
+    Matcher move = MOVE.matcher(message);
+    if (missing.find()) {
+      Copy copy = new Copy(missing.group(1), missing.group(2));
+      if (rows.exists(copy)) {
+        return false;
+      }
+      release(copy);
+    } else if (several.find()) {
+      List<Copy> copies =
+          Stream.of(several.group(2).split(", ", -1))
+              .map(machine -> new Copy(several.group(1), machine))
+              .toList();
+      Copy copy = copies.stream().filter(rows::exists).findFirst().orElse(copies.getFirst());
+      rows.write(copy, rows.content(copy));
+      accept(copy);
+    } else if (former.find()) {
+      accept(new Copy(former.group(2), former.group(1)));
+    } else if (rival.find()) {
+      scope.services().remove(rival.group(1));
+    } else if (message.contains("give each replica its own data")) {
+      scope.services().update(service, spec -> withSeparateData(spec, message));
+    } else if (constrained.find() && message.contains("change the constraints")) {
+      scope
+          .services()
+          .update(constrained.group(1), spec -> withPlacement(spec, p -> p.withConstraints(List.of())));
+    } else if (message.contains("remove max_replicas_per_node")) {
+      scope.services().update(service, spec -> withPlacement(spec, p -> p.withMaxReplicasPerNode(0)));
+    } else if (message.contains(", but ") && move.find()) {
+      Copy copy = new Copy(move.group(1), move.group(2));
+      if (message.contains("stop the tasks that use it")) {
+        withoutUsers(copy.volume(), () -> release(copy));
+      } else {
+        release(copy);
+      }
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private ServiceSpec withSeparateData(ServiceSpec spec, String message) {
+    if (message.contains("max_replicas_per_node: 1") && chance.withProbability(0.5)) {
+      return withPlacement(spec, placement -> placement.withMaxReplicasPerNode(1));
+    }
+    Mount own = Mount.volume(spec.name() + "-{{.Task.Slot}}", ConfirmedRows.SERVER_DATA);
+    return spec.withContainer(container -> container.withMounts(List.of(own)));
+  }
+
+  static ServiceSpec withPlacement(ServiceSpec spec, UnaryOperator<Placement> change) {
+    return spec.withTask(spec.task().withPlacement(change.apply(spec.task().placement())));
+  }
+
+  /** Stops the services that mount a volume during an action, and removes jobs and global ones. */
+  void withoutUsers(String volume, Runnable action) {
+    String stem = volume.replaceAll("-\\d+$", "");
+    View view = sim.cluster().view();
+    Map<String, ServiceMode> stopped = new TreeMap<>();
+    for (Service service : scope.services().list()) {
+      if (Stream.concat(
+              Stream.of(service.spec()), view.tasksOf(service.id()).stream().map(view::specOf))
+          .flatMap(spec -> spec.task().container().mounts().stream())
+          .noneMatch(mount -> mount.source().startsWith(stem))) {
+        continue;
+      }
+      if (service.spec().mode() instanceof ServiceMode.Replicated) {
+        stopped.put(service.name(), service.spec().mode());
+        scope.services().scale(service.name(), 0);
+      } else {
+        scope.services().remove(service.name());
+      }
+    }
+    pass(12);
+    try {
+      action.run();
+    } finally {
+      stopped.forEach((name, mode) -> scope.services().update(name, spec -> spec.withMode(mode)));
+    }
+  }
+
+  void release(Copy copy) {
+    sim.cluster().note(copy + " is released");
+    scope.volumes().release(copy.toString());
+    rows.givenUp(copy);
+  }
+
+  void delete(Copy copy) {
+    sim.cluster().note(copy + " is deleted");
+    scope.volumes().delete(copy.toString());
+    rows.givenUp(copy);
+  }
+
+  private void accept(Copy copy) {
+    sim.cluster().note(copy + " is accepted");
+    scope.volumes().accept(copy.volume(), copy.machine());
+    rows.accepted(copy);
+  }
+
+  /** Accepts one copy in place of another. */
+  void accept(Copy from, Copy to) {
+    sim.cluster().note(to + " is accepted in place of " + from);
+    scope.volumes().accept(from.toString(), to.machine());
+    rows.moved(from, to);
+  }
+
+  /** Returns the copies that the swarm lists as used by a slot. */
+  List<Copy> listed() {
+    return scope.volumes().list().stream()
+        .filter(volume -> !volume.claims().isEmpty())
+        .map(volume -> new Copy(volume.name(), volume.hostname()))
+        .sorted(Comparator.comparing(Copy::toString))
+        .toList();
+  }
+
+  /**
+   * Confirms a restore. The operator first starts the silent machines and inspects the volumes, but
+   * only those that {@code checkRestore} names.
+   *
+   * @param ofBackup the copies that were in use at the time of the backup
+   */
+  void confirmRestore(Set<Copy> ofBackup) {
+    for (int i = 0; i < 5 && !findings(SILENT).isEmpty(); i++) {
+      findings(SILENT).forEach(sim.cluster()::powerOn);
+      pass(15);
+    }
+    rows.forgetLost();
+    sim.cluster().note("the operator reads: " + sim.swarm().volumes().checkRestore());
+    findings(NAME).forEach(this::chooseNewestCopies);
+    rows.restoreConfirmed(ofBackup);
+    sim.cluster().note("the restore is confirmed");
+    sim.swarm().volumes().confirmRestore();
+  }
+
+  private List<String> findings(Pattern subject) {
+    return sim.swarm().volumes().checkRestore().stream()
+        .flatMap(finding -> subject.matcher(finding).results())
+        .map(match -> match.group(1))
+        .distinct()
+        .toList();
+  }
+
+  /** Accepts the copies with the newest rows in place of the listed ones that lack them. */
+  private void chooseNewestCopies(String volume) {
+    List<Copy> listed = listed().stream().filter(copy -> copy.volume().equals(volume)).toList();
+    List<Copy> newest = rows.filled(volume);
+    Deque<Copy> unlisted =
+        new ArrayDeque<>(newest.stream().filter(copy -> !listed.contains(copy)).toList());
+    for (Copy outdated : listed) {
+      if (newest.isEmpty() || newest.contains(outdated)) {
+        continue;
+      }
+      try {
+        replace(outdated, unlisted);
+      } catch (ConflictException inUse) {
+        withoutUsers(volume, () -> replace(outdated, unlisted));
+      }
+    }
+    if (listed.isEmpty() && unlisted.size() == 1 && isMounted(volume)) {
+      accept(unlisted.remove());
+    }
+    // The restored services have no slot for the other copies.
+    unlisted.forEach(rows::waive);
+    for (String machine : sim.cluster().machines()) {
+      Copy copy = new Copy(volume, machine);
+      if (!copy.isFolder() && !rows.inUse().contains(copy)) {
+        rows.disk(machine).keySet().removeIf(held -> held.name().equals(volume) && listed.isEmpty());
+      }
+    }
+  }
+
+  private void replace(Copy outdated, Deque<Copy> unlisted) {
+    boolean canMove =
+        scope.volumes().get(outdated.toString()).claims().stream()
+            .allMatch(claim -> claim.slot() instanceof SlotKey.Numbered);
+    if (canMove && !unlisted.isEmpty()) {
+      accept(outdated, unlisted.getFirst());
+      unlisted.remove();
+    } else {
+      release(outdated);
+    }
+  }
+
+  private boolean isMounted(String volume) {
+    return scope.services().list().stream()
+        .flatMap(service -> service.spec().task().container().mounts().stream())
+        .anyMatch(mount -> volume.matches(mount.source().replace("{{.Task.Slot}}", "\\d+")));
+  }
+}
