@@ -4,6 +4,7 @@ import io.swarm4j.SimulatedSwarm;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.Reason;
@@ -26,6 +27,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -47,7 +49,7 @@ final class CarefulOperator {
   private static final Pattern SILENT = Pattern.compile("node (\\w+) has not ");
   private static final Pattern MISSING = Pattern.compile("volume (\\S+) is missing on node (\\w+)");
   private static final Pattern SEVERAL =
-      Pattern.compile("(\\S+) is on the nodes ([\\w, ]+); choose a node's copy");
+      Pattern.compile("(?:volume|folder) (\\S+) is on the nodes ([\\w, ]+); choose a node's copy");
   private static final Pattern FORMER =
       Pattern.compile("node (\\w+) has a former or released copy of volume (\\S+);");
   private static final Pattern MOVE = Pattern.compile("accept .*?(\\S+)@(\\w+) NODE");
@@ -120,12 +122,11 @@ final class CarefulOperator {
   }
 
   private String describe(Task task) {
-    return "%s is %s: %s: %s"
+    return "%s is %s: %s"
         .formatted(
             sim.cluster().view().nameOf(task),
             task.state(),
-            task.status().reason(),
-            task.status().err());
+            task.status().err().isEmpty() ? task.status().reason() : task.status().err());
   }
 
   /** Carries out remedies until every task runs. All machines must be available. */
@@ -184,6 +185,17 @@ final class CarefulOperator {
       accept(copy);
     } else if (former.find()) {
       accept(new Copy(former.group(2), former.group(1)));
+    } else if (message.contains("and that has no other copy")) {
+      return useFormerCopyOrFurtherNode(task, message);
+    } else if (message.contains("which was removed from the swarm") && move.find()) {
+      Copy copy = new Copy(move.group(1), move.group(2));
+      if (!rows.exists(copy)) {
+        release(copy);
+      } else if (message.contains("accept " + copy + " " + copy.machine())) {
+        accept(copy, copy);
+      } else {
+        return false;
+      }
     } else if (rival.find()) {
       scope.services().remove(rival.group(1));
     } else if (message.contains("give each replica its own data")) {
@@ -205,6 +217,26 @@ final class CarefulOperator {
       return false;
     }
     return true;
+  }
+
+  /** Ends the wait of a new volume for which each available machine has an older copy. */
+  private boolean useFormerCopyOrFurtherNode(Task task, String message) {
+    View view = sim.cluster().view();
+    String volume = NAME.matcher(message).results().findFirst().orElseThrow().group(1);
+    List<Copy> listed = listed();
+    Optional<Copy> former =
+        view.nodes().stream()
+            .filter(view.specOf(task).task().placement()::allows)
+            .map(node -> new Copy(volume, node.hostname()))
+            .filter(copy -> rows.exists(copy) && !listed.contains(copy))
+            .min(Comparator.comparing(Copy::machine));
+    Optional<Node> paused = view.nodes().stream().filter(node -> !node.isSchedulable()).findFirst();
+    if (former.isPresent() && (paused.isEmpty() || chance.withProbability(0.7))) {
+      accept(former.get());
+    } else {
+      paused.ifPresent(node -> sim.swarm().nodes().availability(node.hostname(), Node.Availability.ACTIVE));
+    }
+    return former.isPresent() || paused.isPresent();
   }
 
   private ServiceSpec withSeparateData(ServiceSpec spec, String message) {
@@ -294,6 +326,13 @@ final class CarefulOperator {
     rows.forgetLost();
     sim.cluster().note("the operator reads: " + sim.swarm().volumes().checkRestore());
     findings(NAME).forEach(this::chooseNewestCopies);
+    // Nodes do not report folders, so the operator must look for those that the backup lacks.
+    rows.inUse().stream()
+        .filter(Copy::isFolder)
+        .map(Copy::volume)
+        .distinct()
+        .filter(folder -> listed().stream().noneMatch(copy -> copy.volume().equals(folder)))
+        .forEach(this::chooseNewestCopies);
     rows.restoreConfirmed(ofBackup);
     sim.cluster().note("the restore is confirmed");
     sim.swarm().volumes().confirmRestore();
@@ -314,6 +353,9 @@ final class CarefulOperator {
     Deque<Copy> unlisted =
         new ArrayDeque<>(newest.stream().filter(copy -> !listed.contains(copy)).toList());
     for (Copy outdated : listed) {
+      if (newest.contains(outdated)) {
+        accept(outdated);
+      }
       if (newest.isEmpty() || newest.contains(outdated)) {
         continue;
       }
@@ -325,15 +367,14 @@ final class CarefulOperator {
     }
     if (listed.isEmpty() && unlisted.size() == 1 && isMounted(volume)) {
       accept(unlisted.remove());
-    }
-    // The restored services have no slot for the other copies.
-    unlisted.forEach(rows::waive);
-    for (String machine : sim.cluster().machines()) {
-      Copy copy = new Copy(volume, machine);
-      if (!copy.isFolder() && !rows.inUse().contains(copy)) {
-        rows.disk(machine).keySet().removeIf(held -> held.name().equals(volume) && listed.isEmpty());
+    } else if (listed.isEmpty() && !newest.isEmpty()) {
+      for (String machine : sim.cluster().machines()) {
+        if (!newest.contains(new Copy(volume, machine))) {
+          rows.disk(machine).keySet().removeIf(outdated -> outdated.name().equals(volume));
+        }
       }
     }
+    unlisted.forEach(rows::waive); // The restored services have no slot for these copies.
   }
 
   private void replace(Copy outdated, Deque<Copy> unlisted) {

@@ -406,7 +406,7 @@ final class ConfirmedRows {
     // The task of a global service stays on its machine.
     homes.replaceAll(
         (slot, home) -> home.equals(from) && !slot.name.equals(from.machine) ? to : home);
-    if (assigned.keySet().stream()
+    if (!from.equals(to) && assigned.keySet().stream()
         .noneMatch(use -> use.copy.equals(from) && use.slot.name.equals(from.machine))) {
       givenUp(from);
     }

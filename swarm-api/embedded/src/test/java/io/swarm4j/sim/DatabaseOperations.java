@@ -16,6 +16,7 @@ import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
@@ -282,7 +283,7 @@ final class DatabaseOperations implements AutoCloseable {
     Placement placement =
         !isTenant && chance.withProbability(0.4)
             ? Placement.constrained("node.hostname" + any(List.of("==", "!=")) + any(WORKERS))
-            : Placement.ANYWHERE.withMaxReplicasPerNode(maySpread ? chance.nextInt(2) : 0);
+            : Placement.ANYWHERE.withMaxReplicasPerNode(maySpread && !spec.mode().isGlobal() ? chance.nextInt(2) : 0);
     return CarefulOperator.withPlacement(spec, _ -> placement);
   }
 
@@ -479,6 +480,7 @@ final class DatabaseOperations implements AutoCloseable {
     if (operator.listed().contains(to) || !cluster.running().contains(machine)) {
       return;
     }
+    Set<Integer> former = rows.exists(to) ? rows.content(to) : null;
     operator.withoutUsers(from.volume(), () -> {
       if (operator.listed().contains(to)) {
         return;
@@ -487,7 +489,17 @@ final class DatabaseOperations implements AutoCloseable {
         rows.write(to, rows.content(from));
         
       }
-      operator.accept(from, to);
+      try {
+        operator.accept(from, to);
+      } catch (SwarmException refused) {
+        // A slot with a record of its own would take the copy for data that it had before.
+        if (former == null) {
+          rows.disk(machine).keySet().removeIf(volume -> volume.name().equals(to.volume()));
+        } else {
+          rows.write(to, former);
+        }
+        throw refused;
+      }
     });
   }
 

@@ -18,7 +18,7 @@ class EmptyCopiesTest extends VolumeFixture {
   private static final ServiceSpec LOGGING = ServiceSpec.of("db", "db").withVolume("log", "/log");
 
   private void addDataVolume() {
-    acme.services().update("db", spec -> spec.withVolume("data", "/data"));
+    user.services().update("db", spec -> spec.withVolume("data", "/data"));
     settle();
   }
 
@@ -35,7 +35,7 @@ class EmptyCopiesTest extends VolumeFixture {
     addDataVolume();
 
     assertThat(hasBothVolumes()).isTrue();
-    assertThat(acme.services().explain("db").problems()).isEmpty();
+    assertThat(user.services().explain("db").problems()).isEmpty();
     assertThat(hosts("reader")).containsExactly("w2");
     crash("reader");
     assertThat(hosts("reader")).containsExactly("w1");
@@ -65,21 +65,21 @@ class EmptyCopiesTest extends VolumeFixture {
       }
       default -> {}
     }
-    acme.services().create(DB);
+    user.services().create(DB);
     sim.pass(Duration.ofSeconds(5));
 
     assertThat(hosts("db")).hasSize(1);
     assertThat(hosts("db").contains("w1"))
         .isEqualTo(List.of("available", "missing").contains(state));
-    assertThat(acme.services().explain("db").problems()).isEmpty();
+    assertThat(user.services().explain("db").problems()).isEmpty();
   }
 
   @Test
   void aRenamedWriterGoesToItsDataAndNotToTheReaderOfItsFirstVolume() {
     createOn("w1", LOGGING.withName("former"));
-    acme.services().remove("former");
+    user.services().remove("former");
     createOn("w2", READER);
-    acme.services().create(DB.withVolume("log", "/log"));
+    user.services().create(DB.withVolume("log", "/log"));
     settle();
     assertThat(hosts("db")).containsExactly("w1");
   }
@@ -90,15 +90,15 @@ class EmptyCopiesTest extends VolumeFixture {
 
     createOn("w1", kind.equals("own") ? READER.withName("db") : READER);
     if (kind.equals("accepted")) {
-      acme.volumes().accept("data", "w1");
+      user.volumes().accept("data", "w1");
     }
-    acme.services().remove(kind.equals("own") ? "db" : "reader");
+    user.services().remove(kind.equals("own") ? "db" : "reader");
     settle();
     if (kind.equals("unknown use")) {
       Level9.migrateFrom(sim);
     }
     set("w1", Availability.PAUSE);
-    acme.services().create(kind.equals("reader") ? READER.withName("db") : DB);
+    user.services().create(kind.equals("reader") ? READER.withName("db") : DB);
     settle();
 
     assertThat(hosts("db")).isEmpty();
@@ -113,7 +113,7 @@ class EmptyCopiesTest extends VolumeFixture {
     createOn("w2", DB.withName("shipper"));
     createOn("w1", LOGGING);
     addDataVolume();
-    acme.services().create(READER);
+    user.services().create(READER);
     settle();
     assertThat(hasBothVolumes()).isFalse();
     assertThat(doctor())
@@ -128,9 +128,9 @@ class EmptyCopiesTest extends VolumeFixture {
     assertThat(doctor()).contains("is on another node").doesNotContain("stop the service");
     if (remedy.equals("accept")) {
       copyTo("w1");
-      acme.volumes().accept("data@w2", "w1");
+      user.volumes().accept("data@w2", "w1");
     } else {
-      acme.volumes().delete("data@w2");
+      user.volumes().delete("data@w2");
     }
     settle();
     assertThat(hasBothVolumes()).isTrue();
@@ -145,7 +145,7 @@ class EmptyCopiesTest extends VolumeFixture {
           reader: {image: reader, volumes: ["data:/data:ro", "config:/config:ro"], deploy: {replicas: 2}}
         volumes: {data: {}, config: {}}
         """;
-    acme.stacks().deployText(file, ComposeOptions.of("shop"));
+    user.stacks().deployText(file, ComposeOptions.of("shop"));
     settle();
     scale("shop_db", 2);
     assertThat(hosts("shop_db")).hasSize(2).doesNotHaveDuplicates();
@@ -154,7 +154,7 @@ class EmptyCopiesTest extends VolumeFixture {
   @Test
   void aNewReplicaDoesNotShareTheFilesOfTheSlotThatItsReaderFollowed() {
     createOn("w1", DB);
-    acme.services().create(READER.withReplicas(2));
+    user.services().create(READER.withReplicas(2));
     settle();
     scale(2);
 

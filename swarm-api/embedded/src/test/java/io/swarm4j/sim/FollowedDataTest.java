@@ -33,14 +33,14 @@ class FollowedDataTest extends VolumeFixture {
     if (writer.equals("scaled")) {
       scale(0);
     } else if (writer.equals("removed")) {
-      acme.services().remove("db");
+      user.services().remove("db");
     }
-    acme.services().create(with(policy, READER.withReplicas(3)));
-    acme.services().create(with(policy, JOB));
+    user.services().create(with(policy, READER.withReplicas(3)));
+    user.services().create(with(policy, JOB));
     settle();
 
     assertThat(hosts("reader")).containsExactly("w2", "w2", "w2");
-    assertThat(acme.services().explain("reader").problems()).isEmpty();
+    assertThat(user.services().explain("reader").problems()).isEmpty();
     assertThat(List.of(runJob(), runJob())).containsOnly(List.of("w2"));
   }
 
@@ -54,7 +54,7 @@ class FollowedDataTest extends VolumeFixture {
   })
   void theReadersOfAStackStartBesideTheirWriter(String policy, String reader, int writers) {
 
-    acme.stacks()
+    user.stacks()
         .deployText(
             """
             x-policy: &policy {swarm4j.moves.local-data: %s}
@@ -83,7 +83,7 @@ class FollowedDataTest extends VolumeFixture {
       String policy, String obstacle) {
     createOn("w1", DB);
     ServiceSpec spec = with(policy, READER);
-    acme.services()
+    user.services()
         .create(
             obstacle.equals("limit")
                 ? spec.withTask(
@@ -100,7 +100,7 @@ class FollowedDataTest extends VolumeFixture {
       settle();
     }
 
-    Task second = acme.tasks().get("reader.2");
+    Task second = user.tasks().get("reader.2");
     assertThat(second.state()).isEqualTo(TaskState.RUNNING);
     assertThat(cluster.machineOf(second.nodeId())).isNotEqualTo("w1");
     assertThat(hosts("reader"))
@@ -109,7 +109,7 @@ class FollowedDataTest extends VolumeFixture {
     cluster.heal();
     set("w1", Availability.ACTIVE);
     settle();
-    assertThat(acme.tasks().get("reader.2").id()).isEqualTo(second.id());
+    assertThat(user.tasks().get("reader.2").id()).isEqualTo(second.id());
     crash("reader");
     assertThat(hosts("reader")).hasSize(2);
   }
@@ -117,7 +117,7 @@ class FollowedDataTest extends VolumeFixture {
   @Test
   void aReaderThatWaitsForARemovedSlotJoinsTheSlotThatIsLeft() {
     createOn("w1", DB);
-    acme.services().create(READER);
+    user.services().create(READER);
     set("m1", Availability.PAUSE);
     scale(2);
     cluster.powerOff("w1", false);
@@ -134,17 +134,17 @@ class FollowedDataTest extends VolumeFixture {
     createOn("w1", DB);
     createOn(
         "w2", ServiceSpec.of("reader", "reader").withVolume("cache", "/cache").withReplicas(2));
-    acme.services().scale("reader", 0);
-    acme.services().update("reader", spec -> spec.withMount(READ).withReplicas(2));
+    user.services().scale("reader", 0);
+    user.services().update("reader", spec -> spec.withMount(READ).withReplicas(2));
     settle();
     assertThat(hosts("reader")).containsExactly("w2");
-    assertThat(acme.tasks().get("reader.2").state()).isEqualTo(TaskState.RUNNING);
+    assertThat(user.tasks().get("reader.2").state()).isEqualTo(TaskState.RUNNING);
   }
 
   @Test
   void globalServicesNeitherFollowNorAreReported() {
     createOn("w1", DB);
-    acme.services().create(READER.withMode(new ServiceMode.Global()));
+    user.services().create(READER.withMode(new ServiceMode.Global()));
     settle();
     assertThat(hosts("reader")).hasSameElementsAs(NODES);
   }
@@ -183,14 +183,14 @@ class FollowedDataTest extends VolumeFixture {
   @CsvSource({"scale, 1", "remove, 1", "update, 2"})
   void aRepeatedJobWaitsOnlyForAWriterWhoseServiceHasGivenTheVolumeUp(String change, int running) {
     createOn("w1", DB);
-    acme.services().create(JOB);
+    user.services().create(JOB);
     assertThat(runJob()).containsExactly("w1");
     switch (change) {
-      case "scale" -> acme.services().scale("db", 0);
-      case "remove" -> acme.services().remove("db");
-      default -> acme.services().update("db", spec -> spec.withImage("db:2"));
+      case "scale" -> user.services().scale("db", 0);
+      case "remove" -> user.services().remove("db");
+      default -> user.services().update("db", spec -> spec.withImage("db:2"));
     }
-    acme.jobs().run("job", Map.of());
+    user.jobs().run("job", Map.of());
     sim.pass(Duration.ofSeconds(4));
     assertThat(cluster.runtime("w1").running()).isEqualTo(running);
     sim.pass(Duration.ofSeconds(6));
@@ -200,13 +200,13 @@ class FollowedDataTest extends VolumeFixture {
   @Test
   void aJobDoesNotKeepAnOutdatedCopyCurrentForARecreatedWriter() {
     createOn("w1", DB);
-    acme.services().create(JOB);
+    user.services().create(JOB);
     runJob();
-    acme.services().remove("db");
+    user.services().remove("db");
     createOn("w2", preferring(DB.withName("renamed")));
     assertThat(runJob()).containsExactly("w1");
-    acme.services().remove("renamed");
-    acme.services().create(DB);
+    user.services().remove("renamed");
+    user.services().create(DB);
     settle();
 
     assertThat(hosts("db")).isEmpty();

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class LastSlotsTest extends VolumeFixture {
   private List<String> slots(String service) {
-    return acme.services().tasks(service).stream()
+    return user.services().tasks(service).stream()
         .filter(Task::isDesiredAlive)
         .map(task -> task.slot().toString())
         .sorted()
@@ -39,15 +39,15 @@ class LastSlotsTest extends VolumeFixture {
     String name = way.equals("rename") || way.equals("template") ? "pg" : "db";
     switch (way) {
       case "scale" -> scale(0);
-      case "quick scale" -> acme.services().scale("db", 0);
+      case "quick scale" -> user.services().scale("db", 0);
       case "new leader" -> {
         scale(0);
         cluster.deposeLeader();
         settle();
       }
-      default -> acme.services().remove("db");
+      default -> user.services().remove("db");
     }
-    acme.services().apply(db.withName(name));
+    user.services().apply(db.withName(name));
     settle();
 
     assertThat(slots(name)).containsExactly("2");
@@ -56,9 +56,9 @@ class LastSlotsTest extends VolumeFixture {
 
   @Test
   void theLastSlotsComeFirstAndInAscendingOrder() {
-    acme.services().create(DB.withReplicas(3));
+    user.services().create(DB.withReplicas(3));
     settle();
-    cluster.crashTask(acme.tasks().get("db.1").id(), 1);
+    cluster.crashTask(user.tasks().get("db.1").id(), 1);
     sim.pass(Duration.ofSeconds(1));
     scale(2);
     assertThat(slots("db")).containsExactly("2", "3");
@@ -75,7 +75,7 @@ class LastSlotsTest extends VolumeFixture {
   void releasingTheLastCopyForgetsItsSlot() {
     keepOnlySecondSlot(DB);
     scale(0);
-    acme.volumes().release("data@w2");
+    user.volumes().release("data@w2");
     assertThat(cluster.view().records("swarm4j.last-slots")).isEmpty();
     scale(1);
     assertThat(hosts("db")).containsExactly("w1");
@@ -98,7 +98,7 @@ class LastSlotsTest extends VolumeFixture {
 
     assertThat(hosts("db")).containsExactly("w1");
     assertThat(doctor()).isEmpty();
-    acme.volumes().release("data@w2");
+    user.volumes().release("data@w2");
   }
 
   private static StoredRecord storeTheStopAtLevel10(Transaction tx) {
@@ -112,7 +112,7 @@ class LastSlotsTest extends VolumeFixture {
 
   @Test
   void anOrdinaryScaleDownCausesNoNotice() {
-    acme.services().create(DB.withReplicas(2));
+    user.services().create(DB.withReplicas(2));
     settle();
     for (int replicas : List.of(0, 2, 1, 0, 1)) {
       scale(replicas);

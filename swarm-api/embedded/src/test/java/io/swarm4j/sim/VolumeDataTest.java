@@ -33,13 +33,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 class VolumeDataTest extends VolumeFixture {
-  private void assertWaits(String why) {
+  private void assertDatabaseWaits(String why) {
     assertThat(hosts("db")).isEmpty();
-    assertThat(acme.services().tasks("db"))
+    assertThat(user.services().tasks("db"))
         .filteredOn(Task::isDesiredAlive)
         .map(task -> task.status().reason())
         .containsExactly(new Reason.AwaitingVolume("data"));
-    assertThat(List.of(acme.services().explain("db").toString(), doctor()))
+    assertThat(List.of(user.services().explain("db").toString(), doctor()))
         .allSatisfy(
             text -> assertThat(text).contains(why, "swarm4j volume accept --scope acme data"));
   }
@@ -49,54 +49,54 @@ class VolumeDataTest extends VolumeFixture {
   void theSameTaskWaitsForAMissingVolumeUntilARemedyIsApplied(String remedy) {
     createOn("w1", DB);
     rebootWithoutDisk();
-    TaskId waiting = acme.tasks().get("db.1").id();
+    TaskId waiting = user.tasks().get("db.1").id();
     cluster.deposeLeader();
     settle();
-    assertWaits("volume data is missing on node w1");
+    assertDatabaseWaits("volume data is missing on node w1");
     assertThat(disk("w1")).isEmpty();
 
     switch (remedy) {
       case "disk" -> copyTo("w1");
-      case "release" -> acme.volumes().release("data");
-      case "delete" -> acme.volumes().delete("data");
-      default -> acme.services().update("db", VolumeDataTest::preferring);
+      case "release" -> user.volumes().release("data");
+      case "delete" -> user.volumes().delete("data");
+      default -> user.services().update("db", VolumeDataTest::preferring);
     }
     settle();
 
     assertThat(cluster.runtime("w1").runningTasks()).containsExactly(waiting);
     assertThat(disk("w1")).containsKey(data);
     assertThat(doctor()).isEmpty();
-    assertThat(acme.services().explain("db").toString().contains("without its data"))
+    assertThat(user.services().explain("db").toString().contains("without its data"))
         .isEqualTo(remedy.equals("prefers"));
   }
 
   @Test
   void aTaskThatHasWaitedForItsPredecessorStillReportsAMissingVolume() {
     createOn("w1", preferring(DB).withVolume("log", "/log"));
-    acme.services().remove("db");
+    user.services().remove("db");
     settle();
-    acme.services().create(preferring(DB));
+    user.services().create(preferring(DB));
     settle();
     disk("w1").keySet().retainAll(Set.of(data));
 
-    acme.services().remove("db");
-    acme.services().create(preferring(DB).withVolume("log", "/log"));
+    user.services().remove("db");
+    user.services().create(preferring(DB).withVolume("log", "/log"));
     settle();
 
     assertThat(hosts("db")).containsExactly("w1");
-    assertThat(acme.services().explain("db").toString()).contains("without its data", "volume log");
+    assertThat(user.services().explain("db").toString()).contains("without its data", "volume log");
   }
 
   @Test
   void anEmptyVolumeThatAnotherServiceHasCreatedDoesNotCountAsTheData() {
     createOn("w1", DB);
-    acme.services().create(preferring(DB.withName("other")));
+    user.services().create(preferring(DB.withName("other")));
     settle();
     rebootWithoutDisk();
 
     assertThat(hosts("other")).containsExactly("w1");
-    assertWaits("created it again without the data");
-    acme.volumes().accept("data", "w1");
+    assertDatabaseWaits("created it again without the data");
+    user.volumes().accept("data", "w1");
     settle();
     assertThat(hosts("db")).containsExactly("w1");
   }
@@ -104,23 +104,23 @@ class VolumeDataTest extends VolumeFixture {
   @Test
   void anUpdateThatNeedsAVolumeOfAnotherNodeKeepsTheOldTaskAndSaysWhy() {
     createOn("w2", DB.withName("former"));
-    acme.services().remove("former");
+    user.services().remove("former");
     createOn("w1", ServiceSpec.of("db", "db").withVolume("log", "/log"));
     List<TaskId> old = cluster.runtime("w1").runningTasks();
-    acme.services().update("db", spec -> spec.withVolume("data", "/data"));
+    user.services().update("db", spec -> spec.withVolume("data", "/data"));
     settle();
     assertThat(cluster.runtime("w1").runningTasks()).isEqualTo(old);
     assertThat(doctor()).contains("volume data is on another node, w2");
 
     copyTo("w1");
-    acme.volumes().accept("data", "w1");
+    user.volumes().accept("data", "w1");
     settle();
     assertThat(cluster.runtime("w1").runningTasks()).hasSize(1).isNotEqualTo(old);
   }
 
   @Test
   void aGlobalTaskWaitsOnlyOnTheNodeThatLacksItsVolume() {
-    acme.services().create(DB.withMode(new ServiceMode.Global()));
+    user.services().create(DB.withMode(new ServiceMode.Global()));
     settle();
     rebootWithoutDisk();
     assertThat(hosts("db")).containsExactlyInAnyOrder("m1", "w2");
@@ -161,7 +161,7 @@ class VolumeDataTest extends VolumeFixture {
     settle();
     copyTo("w2");
 
-    acme.volumes().accept("data", "w2");
+    user.volumes().accept("data", "w2");
     cluster.heal();
     settle();
 
@@ -169,48 +169,48 @@ class VolumeDataTest extends VolumeFixture {
     assertThat(doctor()).contains("node w1 holds a copy of volume data that no slot uses");
     assertThat(disk("w1").remove(data)).isNotNull();
     settle();
-    assertThat(acme.volumes().list()).map(Volume::qualifiedName).containsExactly("data@w2");
+    assertThat(user.volumes().list()).map(Volume::qualifiedName).containsExactly("data@w2");
   }
 
   @Test
   void acceptingIsRefusedUnlessTheNodeConfirmsTheCopyAndNoTaskUsesAnother() {
     copyTo("w2");
     createOn("w1", DB);
-    assertThatThrownBy(() -> acme.volumes().accept("data", "w2"))
+    assertThatThrownBy(() -> user.volumes().accept("data", "w2"))
         .hasMessageContaining("in use by db.1");
     scale(0);
-    List<Volume> before = acme.volumes().list();
+    List<Volume> before = user.volumes().list();
     disk("w2").clear();
 
-    assertThatThrownBy(() -> acme.volumes().accept("data", "w2"))
+    assertThatThrownBy(() -> user.volumes().accept("data", "w2"))
         .isInstanceOf(NotFoundException.class)
         .hasMessageContaining("node w2 has no volume data");
-    assertThatThrownBy(() -> acme.volumes().accept("data", "w9"))
+    assertThatThrownBy(() -> user.volumes().accept("data", "w9"))
         .isInstanceOf(NotFoundException.class);
     assertThatThrownBy(() -> sim.swarm().volumes().accept("data", "w1"))
         .isInstanceOf(NotFoundException.class);
     copyTo("w2");
     cluster.powerOff("w2", false);
-    assertThatThrownBy(() -> acme.volumes().accept("data", "w2"))
+    assertThatThrownBy(() -> user.volumes().accept("data", "w2"))
         .isInstanceOf(UnavailableException.class)
         .hasMessageContaining("has not confirmed");
-    assertThat(acme.volumes().list()).isEqualTo(before);
+    assertThat(user.volumes().list()).isEqualTo(before);
   }
 
   @Test
   void acceptingDoesNotMixTheVolumesOfReplicas() {
     sim.swarm().nodes().availability("m1", Node.Availability.PAUSE);
-    acme.services().create(DB.withReplicas(2));
+    user.services().create(DB.withReplicas(2));
     settle();
     scale(0);
     copyTo("m1");
 
-    assertThatThrownBy(() -> acme.volumes().accept("data", "m1"))
+    assertThatThrownBy(() -> user.volumes().accept("data", "m1"))
         .hasMessageContaining("data@w1, data@w2");
-    assertThatThrownBy(() -> acme.volumes().accept("data@w1", "w2"))
+    assertThatThrownBy(() -> user.volumes().accept("data@w1", "w2"))
         .hasMessageContaining("holds the data of db.");
-    acme.volumes().accept("data@w1", "m1");
-    assertThat(acme.volumes().list())
+    user.volumes().accept("data@w1", "m1");
+    assertThat(user.volumes().list())
         .map(volume -> volume.claims().size())
         .containsExactly(1, 0, 1);
   }
@@ -221,10 +221,10 @@ class VolumeDataTest extends VolumeFixture {
     createOn("w1", DB);
     View backup = cluster.view();
     if (movedByRelease) {
-      acme.services().remove("db");
+      user.services().remove("db");
       settle();
       copyTo("w2");
-      acme.volumes().release("data");
+      user.volumes().release("data");
       createOn("w2", DB);
     } else {
       moveTo("w2");
@@ -233,7 +233,7 @@ class VolumeDataTest extends VolumeFixture {
 
     for (int i = 0; i < 2; i++) {
       restore(backup);
-      assertWaits("on node w1 is outdated");
+      assertDatabaseWaits("on node w1 is outdated");
     }
     cluster.heal();
     settle();
@@ -258,8 +258,8 @@ class VolumeDataTest extends VolumeFixture {
 
     scale(0);
     scale(1);
-    assertWaits("has diverged");
-    acme.volumes().accept("data", chosen);
+    assertDatabaseWaits("has diverged");
+    user.volumes().accept("data", chosen);
     settle();
     assertThat(hosts("db")).containsExactly(chosen);
     restore(backup);
@@ -289,7 +289,7 @@ class VolumeDataTest extends VolumeFixture {
     rebootWithoutDisk();
     scale(2);
     List<String> stopgap = hosts("db");
-    acme.volumes().release("data@w1");
+    user.volumes().release("data@w1");
     settle();
     cluster.powerOff("w1", false);
     settle();
@@ -304,7 +304,7 @@ class VolumeDataTest extends VolumeFixture {
     cluster.powerOff("w1", false);
     settle();
     scale(1);
-    assertThat(List.of(acme.services().explain("db").toString(), doctor()))
+    assertThat(List.of(user.services().explain("db").toString(), doctor()))
         .allSatisfy(text ->
             assertThat(text).contains("the removed slot db.1 has older data in volume data@w1"));
   }
@@ -316,7 +316,7 @@ class VolumeDataTest extends VolumeFixture {
             DB,
             ServiceSpec.of("web", "web").withVolume("uploads", "/up"),
             DB.withName("backup").withVolume("uploads", "/up"))) {
-      acme.services().create(spec.withLabel(Quota.NAMESPACE, "shop"));
+      user.services().create(spec.withLabel(Quota.NAMESPACE, "shop"));
       sim.pass(Duration.ofSeconds(2));
     }
     sim.pass(Duration.ofSeconds(3));
@@ -348,11 +348,11 @@ class VolumeDataTest extends VolumeFixture {
   void onlyASuccessorWaitsForAStoppingWriter(String kind, int running) {
     createOn("w1", DB);
     if (kind.equals("sharing")) {
-      acme.services().update("db", spec -> spec.withImage("db:2"));
+      user.services().update("db", spec -> spec.withImage("db:2"));
     } else {
-      acme.services().remove("db");
+      user.services().remove("db");
     }
-    acme.services()
+    user.services()
         .create(
             ServiceSpec.of("next", "db")
                 .withMount(Mount.volume("data", "/data").withReadOnly(kind.equals("reader")))
@@ -372,7 +372,7 @@ class VolumeDataTest extends VolumeFixture {
   @ParameterizedTest
   @ValueSource(strings = {"partition", "partition and update", "scale", "update", "restore"})
   void aSlotsFormerTaskStopsGracefullyBeforeTheNextOneStarts(String cause) {
-    ConfirmedRows rows = new ConfirmedRows(sim, acme);
+    ConfirmedRows rows = new ConfirmedRows(sim, user);
     createOn("w1", DB);
     rows.tick();
     View backup = cluster.view();
@@ -381,11 +381,11 @@ class VolumeDataTest extends VolumeFixture {
       settle();
     }
     if (cause.equals("scale")) {
-      acme.services().scale("db", 0);
+      user.services().scale("db", 0);
       sim.pass(Duration.ofSeconds(1));
-      acme.services().scale("db", 1);
+      user.services().scale("db", 1);
     } else if (!cause.equals("partition")) {
-      acme.services().update("db", spec -> spec.withImage("db:2"));
+      user.services().update("db", spec -> spec.withImage("db:2"));
     }
     cluster.network().heal();
     settle();
@@ -403,9 +403,9 @@ class VolumeDataTest extends VolumeFixture {
     createOn("w1", DB);
     cluster.network().partition(List.of("w1"), List.of("m1"));
     settle();
-    acme.services().remove("db");
+    user.services().remove("db");
     settle();
-    acme.volumes().delete("data");
+    user.volumes().delete("data");
 
     cluster.network().heal();
     for (int second = 0; second < 60 && disk("w1").containsKey(data); second++) {
@@ -426,7 +426,7 @@ class VolumeDataTest extends VolumeFixture {
 
     assertThat(cluster.runtime("w1").runningTasks()).hasSize(1).isEqualTo(running);
     rebootWithoutDisk();
-    assertWaits("is missing on node w1");
+    assertDatabaseWaits("is missing on node w1");
   }
 
   @Test

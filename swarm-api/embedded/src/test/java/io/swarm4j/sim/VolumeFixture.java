@@ -9,21 +9,25 @@ import io.swarm4j.agent.Volumes.Held;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
-import io.swarm4j.model.Notice;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.View;
-import io.swarm4j.volume.internal.VolumeFindings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 
-/** A simulated swarm with disks and a tenant, whose services require their data by default. */
+/**
+ * A simulated swarm with disks. The image {@code db} declares {@code /data} as a volume, and so is
+ * a server, whereas {@code app} declares none. The methods act for a tenant, unless a test has
+ * called {@link #actAsOperator}.
+ */
 abstract class VolumeFixture {
   static final Mount READ = Mount.volume("data", "/data").withReadOnly(true);
   static final ServiceSpec READER = ServiceSpec.of("reader", "reader").withMount(READ);
@@ -33,18 +37,24 @@ abstract class VolumeFixture {
           .withMode(new ServiceMode.ReplicatedJob(1, 1))
           .withJob(JobPolicy.builder().onRequest(true).build());
   static final ServiceSpec DB = ServiceSpec.of("db", "db").withVolume("data", "/data");
+  static final ServiceSpec APP = ServiceSpec.of("app", "app").withVolume("data", "/data");
+  static final Mount FOLDER = Mount.bind("/srv/data", "/data");
+  static final Mount SHARE =
+      Mount.volume("data", "/data").withDriverOptions(Map.of("type", "nfs", "device", ":/data"));
+  static final SimulatedImage SLOW = SimulatedImage.INSTANT.withStopDelay(Duration.ofSeconds(8));
   static final List<String> NODES = List.of("m1", "w1", "w2");
 
   final SimulatedSwarm sim =
       SimulatedSwarm.builder()
           .managers(1)
           .workers(2)
-          .image("db", SimulatedImage.INSTANT.withStopDelay(Duration.ofSeconds(8)))
+          .image("db", SLOW.withVolumes(List.of("/data")))
+          .image("app", SLOW)
           .image("job", SimulatedImage.exits(Duration.ofSeconds(20), 0))
           .start();
   final SimulatedCluster cluster = sim.cluster();
-  final Swarm acme = sim.swarm().scopes().create("acme", ScopeQuota.NONE);
-  final Held data = new Held(sim.swarm().scopes().get("acme").id(), "data");
+  Swarm user = sim.swarm().scopes().create("acme", ScopeQuota.NONE);
+  Held data = new Held(sim.swarm().scopes().get("acme").id(), "data");
 
   @AfterEach
   void close() {
@@ -63,20 +73,20 @@ abstract class VolumeFixture {
     NODES.stream()
         .filter(other -> !other.equals(node))
         .forEach(other -> sim.swarm().nodes().availability(other, Node.Availability.PAUSE));
-    acme.services().create(spec);
+    user.services().create(spec);
     settle();
     NODES.forEach(each -> sim.swarm().nodes().availability(each, Node.Availability.ACTIVE));
   }
 
   List<String> hosts(String service) {
-    return acme.services().tasks(service).stream()
+    return user.services().tasks(service).stream()
         .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
         .map(task -> cluster.machineOf(task.nodeId()))
         .toList();
   }
 
   void scale(int replicas) {
-    acme.services().scale("db", replicas);
+    user.services().scale("db", replicas);
     settle();
   }
 
@@ -94,17 +104,13 @@ abstract class VolumeFixture {
   void moveTo(String node) {
     scale(0);
     copyTo(node);
-    acme.volumes().accept("data", node);
+    user.volumes().accept("data", node);
     scale(1);
   }
 
   void restore(View backup) {
     cluster.power().restore(backup);
     settle();
-  }
-
-  String doctor() {
-    return String.join("\n", VolumeFindings.all(cluster.view()));
   }
 
   static ServiceSpec preferring(ServiceSpec spec) {
@@ -120,13 +126,13 @@ abstract class VolumeFixture {
   }
 
   void scale(String service, int replicas) {
-    acme.services().scale(service, replicas);
+    user.services().scale(service, replicas);
     settle();
   }
 
   /** Lets the running tasks of a service crash, and waits for their successors. */
   void crash(String service) {
-    acme.services().tasks(service).stream()
+    user.services().tasks(service).stream()
         .filter(task -> task.state() == TaskState.RUNNING)
         .forEach(task -> cluster.crashTask(task.id(), 1));
     settle();
@@ -134,42 +140,86 @@ abstract class VolumeFixture {
 
   /** Runs the job, and returns the machines on which the run has started. */
   List<String> runJob() {
-    acme.jobs().run("job", Map.of());
+    user.jobs().run("job", Map.of());
     sim.pass(Duration.ofSeconds(15));
     List<String> hosts = hosts("job");
     settle();
     return hosts;
   }
 
+  /** Acts in the default scope from now on, where services may use folders, shares and constraints. */
+  void actAsOperator() {
+    user = sim.swarm();
+    data = new Held(null, "data");
+  }
+
+  static ServiceSpec mounting(ServiceSpec spec, Mount... mounts) {
+    return spec.withContainer(container -> container.withMounts(List.of(mounts)));
+  }
+
+  static ServiceSpec onePerNode(ServiceSpec spec) {
+    return CarefulOperator.withPlacement(spec, placement -> placement.withMaxReplicasPerNode(1));
+  }
+
+  void create(ServiceSpec spec) {
+    user.services().create(spec);
+    settle();
+  }
+
+  void update(String service, UnaryOperator<ServiceSpec> change) {
+    user.services().update(service, change);
+    settle();
+  }
+
+  /** Removes a node by force, and returns the volumes of its machine. */
+  Map<Held, Set<Integer>> removeNode(String node) {
+    Map<Held, Set<Integer>> volumes = disk(node);
+    cluster.powerOff(node, false);
+    cluster.removeWorker(node);
+    settle();
+    return volumes;
+  }
+
+  void join(String node, Map<Held, Set<Integer>> volumes) {
+    cluster.addWorker(node, Map.of());
+    disk(node).putAll(volumes);
+    settle();
+  }
+
   /** Leaves the database running in slot 2 on w2, with an older copy of slot 1 on w1. */
   void keepOnlySecondSlot(ServiceSpec db) {
-    createOn("w1", db);
+    createOn("w1", onePerNode(db));
     set("m1", Node.Availability.PAUSE);
     scale(2);
     cluster.powerOff("w1", false);
-    set("w2", Node.Availability.PAUSE);
     settle();
     scale(1);
     cluster.heal();
-    NODES.forEach(node -> set(node, Node.Availability.ACTIVE));
+    set("m1", Node.Availability.ACTIVE);
     settle();
     assertThat(hosts("db")).containsExactly("w2");
   }
 
-  List<Notice> notices(Notice.Kind kind) {
-    List<Diagnosis> diagnoses = sim.swarm().doctor().check();
-    assertThat(diagnoses).allMatch(Diagnosis::isHealthy);
-    return diagnoses.stream()
-        .flatMap(diagnosis -> diagnosis.notices().stream())
-        .filter(notice -> notice.kind() == kind)
+  /** Returns the problems that the doctor finds, or an empty string if the swarm is healthy. */
+  String doctor() {
+    return sim.swarm().doctor().check().stream()
+        .filter(diagnosis -> !diagnosis.isHealthy())
+        .map(Diagnosis::toString)
+        .collect(Collectors.joining("\n"));
+  }
+
+  /** Returns the messages of the tasks of a service that should run and do not. */
+  List<String> waits(String service) {
+    return user.services().tasks(service).stream()
+        .filter(task -> task.isDesiredAlive() && task.state().isBefore(TaskState.RUNNING))
+        .map(task -> task.status().err())
         .toList();
   }
 
-  /**
-   * Asserts that the doctor and the service's explanation both give a notice with the given texts.
-   */
-  void assertNotice(Notice.Kind kind, String service, String... texts) {
-    assertThat(List.of(notices(kind).toString(), acme.services().explain(service).toString()))
+  /** Asserts that one task waits, and that its status, the explanation and the doctor say why. */
+  void assertWaits(String service, String... texts) {
+    assertThat(waits(service)).hasSize(1);
+    assertThat(List.of(waits(service).getFirst(), user.services().explain(service).toString(), doctor()))
         .allSatisfy(text -> assertThat(text).contains(texts));
   }
 }

@@ -23,7 +23,7 @@ class VolumesAfterRestoreTest extends VolumeFixture {
     set("m1", Node.Availability.PAUSE);
     set("w2", Node.Availability.PAUSE);
     settle();
-    acme.services().create(DB);
+    user.services().create(DB);
     View backup = cluster.view();
     cluster.powerOn("w1");
     settle();
@@ -77,7 +77,7 @@ class VolumesAfterRestoreTest extends VolumeFixture {
 
     cluster.power().restore(cluster.view());
     sim.pass(Duration.ofSeconds(3));
-    acme.services().scale("db", 1);
+    user.services().scale("db", 1);
     sim.pass(Duration.ofSeconds(35));
 
     assertThat(hosts("db")).containsExactly("w1");
@@ -86,7 +86,7 @@ class VolumesAfterRestoreTest extends VolumeFixture {
   @ParameterizedTest
   @ValueSource(ints = {0, 2_000, 7_999, 8_000, 8_001, 12_000})
   void aTaskThatIsPendingInTheBackupNeverRunsBesideItself(int millisUntilAssigned) {
-    ConfirmedRows rows = new ConfirmedRows(sim, acme);
+    ConfirmedRows rows = new ConfirmedRows(sim, user);
     View backup = backUpBeforeTheFirstStart();
     rows.tick();
     cluster.powerOff("w2", false);
@@ -108,7 +108,7 @@ class VolumesAfterRestoreTest extends VolumeFixture {
     createOn("w1", preferring(DB));
     View backup = cluster.view();
     cluster.powerOff("w1", false);
-    acme.services().remove("db");
+    user.services().remove("db");
     createOn("w2", preferring(ServiceSpec.of("pg", "db").withVolume("data", "/data")));
     cluster.powerOff("w2", false);
     cluster.powerOn("w1");
@@ -123,13 +123,13 @@ class VolumesAfterRestoreTest extends VolumeFixture {
   @CsvSource({"w1, false", "w1, true", "w2, false", "w2, true"})
   void aCopyThatAJobHasCreatedAgainIsNotTakenForTheData(String registersLast, boolean jobInBackup) {
     createOn("w1", DB);
-    acme.services().create(preferring(JOB));
+    user.services().create(preferring(JOB));
     if (jobInBackup) {
       runJob();
     }
     View backup = cluster.view();
     scale(0);
-    acme.volumes().delete("data@w1");
+    user.volumes().delete("data@w1");
     set("m1", Node.Availability.PAUSE);
     set("w1", Node.Availability.PAUSE);
     scale(1);
@@ -150,10 +150,10 @@ class VolumesAfterRestoreTest extends VolumeFixture {
   @CsvSource({"w1, false", "w1, true", "w2, false", "w2, true"})
   void aJobThatHasMovedDoesNotOutdateTheDataOfARemovedService(String registersLast, boolean off) {
     createOn("w1", DB);
-    acme.services().create(preferring(JOB));
+    user.services().create(preferring(JOB));
     runJob();
     createOn("w1", READER);
-    acme.services().remove("db");
+    user.services().remove("db");
     scale("reader", 0);
     View backup = cluster.view();
     set("m1", Node.Availability.PAUSE);
