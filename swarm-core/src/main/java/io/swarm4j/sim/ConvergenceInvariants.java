@@ -184,6 +184,7 @@ final class ConvergenceInvariants {
             && takeover != null
             && takeover.startsFirst()
             && next.generation() > old.generation()
+            && !(next.status().reason() instanceof Reason.AwaitingPredecessor)
             && isSilent(next)) {
           breach.accept(
               HANDOVER,
