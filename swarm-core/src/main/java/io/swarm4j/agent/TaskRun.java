@@ -733,15 +733,21 @@ final class TaskRun {
         && assignment.service().task().container().mounts().stream().anyMatch(Mount::isLocalData);
   }
 
+  private boolean writesToFolder() {
+    return assignment != null
+        && assignment.service().task().container().mounts().stream()
+            .anyMatch(mount -> mount.type() == Mount.MountType.BIND && !mount.readOnly());
+  }
+
   /**
-   * Checks whether the task may currently be writing to a local volume. A running task that the
+   * Checks whether the task may currently be writing to a local volume or a bind folder. A running task that the
    * agent found after a restart is assumed to do so, because its mounts are unknown until the
    * leader assigns it.
    */
   boolean mayWriteLocalData() {
     return !isOver()
         && status.state().isAfter(TaskState.READY)
-        && (assignment == null || keepsLocalData());
+        && (assignment == null || keepsLocalData() || writesToFolder());
   }
 
   /**

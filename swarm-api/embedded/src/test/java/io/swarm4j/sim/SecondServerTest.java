@@ -6,6 +6,8 @@ import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.UpdateStatus;
 import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,5 +26,22 @@ class SecondServerTest extends VolumeFixture {
     settle();
     assertThat(hosts("db")).containsExactly("w1");
     assertThat(user.services().get("db").updateStatus().state()).isEqualTo(UpdateStatus.State.COMPLETED);
+  }
+
+  @Test
+  void aWithdrawnServerOnAFolderGetsItsGracePeriod() {
+    actAsOperator();
+    ConfirmedRows rows = new ConfirmedRows(sim, user);
+    createOn("w1", mounting(DB, FOLDER));
+    cluster.network().partition(List.of("w1"), List.of("m1"));
+    settle();
+    user.services().remove("db");
+    create(mounting(DB, FOLDER));
+
+    cluster.network().heal();
+    settle();
+
+    assertThat(rows.flaws).isEmpty();
+    assertThat(hosts("db")).containsExactly("w1");
   }
 }
