@@ -1,5 +1,41 @@
 package io.swarm4j.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.TaskId;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** Checks that each wait for data says why, and that the remedies which it names work. */
 class VolumeRemediesTest extends VolumeFixture {
+
+  @ParameterizedTest
+  @ValueSource(strings = {"accept", "delete"})
+  void anUpdateThatNeedsVolumesOfTwoNodesKeepsItsTaskAndNamesRemediesThatWork(String remedy) {
+    createOn("w2", APP);
+    createOn("w1", ServiceSpec.of("db", "db").withVolume("log", "/log"));
+    List<TaskId> old = cluster.runtime("w1").runningTasks();
+
+    update("db", spec -> spec.withVolume("data", "/data"));
+
+    assertThat(cluster.runtime("w1").runningTasks()).isEqualTo(old);
+    assertWaits(
+        "db",
+        "volume log is on node w1, but volume data is on node w2",
+        "stop the tasks that use it",
+        "swarm4j volume accept --scope acme data@w2 NODE",
+        "docker volume rm data@w2");
+
+    scale("app", 0);
+    if (remedy.equals("accept")) {
+      copyTo("w1");
+      user.volumes().accept("data@w2", "w1");
+    } else {
+      user.volumes().delete("data@w2");
+    }
+    settle();
+    assertThat(cluster.runtime("w1").runningTasks()).hasSize(1).isNotEqualTo(old);
+  }
 }

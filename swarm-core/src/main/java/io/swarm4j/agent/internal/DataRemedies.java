@@ -58,7 +58,7 @@ public final class DataRemedies {
 
   /** Returns the advice for data that is on a node which cannot take the task. */
   public static String move(Volume copy) {
-    return "copy the data to another node and run "
+    return "stop the tasks that use it and then copy the data to another node and run "
         + command("accept", copy.scope(), copy.qualifiedName() + " NODE")
         + ", or " + release(copy.scope(), copy.qualifiedName());
   }
