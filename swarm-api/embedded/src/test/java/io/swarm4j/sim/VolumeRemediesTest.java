@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskId;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,5 +38,18 @@ class VolumeRemediesTest extends VolumeFixture {
     }
     settle();
     assertThat(cluster.runtime("w1").runningTasks()).hasSize(1).isNotEqualTo(old);
+  }
+
+  @Test
+  void theFolderOfAMachineThatHasJoinedAgainMustBeAccepted() {
+    actAsOperator();
+    createOn("w1", mounting(DB, FOLDER));
+    join("w1", removeNode("w1"));
+    assertWaits("db", "swarm4j volume accept /srv/data@w1 w1");
+
+    user.volumes().accept("/srv/data@w1", "w1");
+    settle();
+
+    assertThat(hosts("db")).containsExactly("w1");
   }
 }

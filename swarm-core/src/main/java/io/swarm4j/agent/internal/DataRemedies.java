@@ -63,6 +63,14 @@ public final class DataRemedies {
         + ", or " + release(copy.scope(), copy.qualifiedName());
   }
 
+  /** Returns the advice for data on a removed node. A node that joins does not report its folders. */
+  public static String rejoin(Volume copy) {
+    String join = "join that machine again under the name " + copy.hostname();
+    return EngineVolumeNames.isFolder(copy.name())
+        ? join + " and run " + command("accept", copy.scope(), copy.qualifiedName() + " " + copy.hostname())
+        : join;
+  }
+
   public static String acceptOrDelete(Volume copy) {
     return "use it with " + command("accept", copy.scope(), copy.name() + " " + copy.hostname())
         + ", or delete it with docker volume rm on that node";

@@ -202,7 +202,7 @@ final class HomeSearch {
     return nodes.isEmpty()
         ? Home.undecided(
             DataRemedies.where(List.of(copy), slot) + ", which was removed from the swarm",
-            "join that machine again under the name " + copy.hostname() + ", or " + DataRemedies.move(copy))
+            DataRemedies.rejoin(copy) + ", or " + DataRemedies.move(copy))
         : new Home(
             Home.Kind.TIED,
             nodes,
