@@ -52,4 +52,13 @@ class VolumeRemediesTest extends VolumeFixture {
 
     assertThat(hosts("db")).containsExactly("w1");
   }
+
+  @Test
+  void aReplicaOnAShareIsNotToldOfALimitForEachNode() {
+    actAsOperator();
+    create(mounting(DB, SHARE).withReplicas(2));
+
+    assertWaits("db", "runs the same server on volume data", "{{.Task.Slot}}");
+    assertThat(doctor()).doesNotContain("max_replicas_per_node");
+  }
 }

@@ -240,7 +240,12 @@ public final class ServerClaims {
     String stack = own.labels().get(Quota.NAMESPACE);
     String advice;
     if (other.serviceId().equals(task.serviceId())) {
-      advice = "give each replica its own data with max_replicas_per_node: 1, or with {{.Task.Slot}} in the name of a new volume";
+      // A limit for each node does not separate replicas that mount the same share.
+      boolean isLocal =
+          Objects.equals(task.nodeId(), other.nodeId())
+              && VolumeName.of(state, task).stream().anyMatch(name -> name.isWritten() && VolumeClaims.canRecord(state, name));
+      advice = "give each replica its own data with " + (isLocal ? "max_replicas_per_node: 1, or with " : "")
+          + "{{.Task.Slot}} in the name of a new volume";
     } else {
       advice = "stop it with docker service rm " + rival.name()
           + (stack != null && stack.equals(rival.labels().get(Quota.NAMESPACE))
