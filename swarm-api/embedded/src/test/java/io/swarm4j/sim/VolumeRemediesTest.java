@@ -2,6 +2,8 @@ package io.swarm4j.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskId;
 import java.util.List;
@@ -60,5 +62,19 @@ class VolumeRemediesTest extends VolumeFixture {
 
     assertWaits("db", "runs the same server on volume data", "{{.Task.Slot}}");
     assertThat(doctor()).doesNotContain("max_replicas_per_node");
+  }
+
+  @Test
+  void aVolumeThatAReplicaNoLongerMountsKeepsNoOtherReplicaAway() {
+    set("m1", Node.Availability.PAUSE);
+    create(onePerNode(mounting(DB, Mount.volume("old", "/data"))));
+    String first = hosts("db").getFirst();
+    set(first, Node.Availability.DRAIN);
+    update("db", spec -> mounting(spec, Mount.volume("data", "/data")));
+    set(first, Node.Availability.ACTIVE);
+
+    scale(2);
+
+    assertThat(hosts("db")).containsExactlyInAnyOrder("w1", "w2");
   }
 }

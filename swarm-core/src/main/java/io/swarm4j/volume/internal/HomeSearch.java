@@ -137,11 +137,17 @@ final class HomeSearch {
       nodesOfOtherSlots =
           VolumeIndex.claimedBy(state, first.scope(), spec.name()).stream()
               .filter(copy -> copy.claims().stream().filter(first::isOfService).noneMatch(claim -> claim.slot().equals(first.slot())))
-              .filter(copy -> copy.claims().stream().filter(first::isOfService).anyMatch(claim -> claim.slot() instanceof SlotKey.Numbered))
+              .filter(copy -> copy.claims().stream().filter(first::isOfService).anyMatch(this::isStillMounted))
               .map(Volume::home)
               .collect(Collectors.toSet());
     }
     return nodesOfOtherSlots;
+  }
+
+  /** Checks whether a replica still needs a record, which it keeps even if its spec drops the mount. */
+  private boolean isStillMounted(Volume.Claim claim) {
+    return claim.slot() instanceof SlotKey.Numbered
+        && VolumeName.withKept(state, first.service(), spec, claim.slot()).stream().anyMatch(name -> name.isOfSlot(claim));
   }
 
   private List<Volume> onePerSite(List<Volume> copies) {
