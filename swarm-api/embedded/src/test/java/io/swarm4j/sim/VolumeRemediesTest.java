@@ -77,4 +77,16 @@ class VolumeRemediesTest extends VolumeFixture {
 
     assertThat(hosts("db")).containsExactlyInAnyOrder("w1", "w2");
   }
+
+  @Test
+  void aReplicaThatHasUsedASharedRecordIsToldThatALimitForEachNodeCannotMoveIt() {
+    createOn("w1", DB.withImage("app").withReplicas(2));
+
+    update("db", spec -> spec.withImage("db"));
+    assertWaits("db", "runs the same server on volume data", "{{.Task.Slot}}");
+    assertThat(doctor()).doesNotContain("max_replicas_per_node");
+
+    update("db", spec -> onePerNode(spec.withImage("app")));
+    assertWaits("db", "remove max_replicas_per_node, because another replica has its data there");
+  }
 }

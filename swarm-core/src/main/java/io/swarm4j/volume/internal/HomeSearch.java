@@ -214,7 +214,18 @@ final class HomeSearch {
             nodes,
             places.size() == 1 && nodes.contains(copy.home()) ? copy.home() : null,
             DataRemedies.where(places, slot),
-            "make that node available, or " + DataRemedies.move(copy) + "; a cache needs the label " + VolumeSharing.LOCAL_DATA + "=prefers");
+            (isCrowded(copy) ? "remove max_replicas_per_node, because another replica has its data there" : "make that node available")
+                + ", or " + DataRemedies.move(copy) + "; a cache needs the label " + VolumeSharing.LOCAL_DATA + "=prefers");
+  }
+
+  /** Checks whether the limit of one replica for each node leaves no room beside a copy. */
+  private boolean isCrowded(Volume copy) {
+    return first.isPerNode()
+        && first.slot() instanceof SlotKey.Numbered
+        && VolumeIndex.claimedBy(state, first.scope(), spec.name()).stream()
+            .filter(other -> other.home().equals(copy.home()))
+            .flatMap(other -> other.claims().stream())
+            .anyMatch(claim -> first.isOfService(claim) && !claim.slot().equals(first.slot()) && isStillMounted(claim));
   }
 
   /** Narrows a home to the nodes on which the fresh volumes may be created. Null permits every node. */

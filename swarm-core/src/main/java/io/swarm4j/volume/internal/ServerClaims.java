@@ -240,11 +240,14 @@ public final class ServerClaims {
     String stack = own.labels().get(Quota.NAMESPACE);
     String advice;
     if (other.serviceId().equals(task.serviceId())) {
-      // A limit for each node does not separate replicas that mount the same share.
-      boolean isLocal =
+      // A limit for each node moves no slot that has a record, and does not separate users of a share.
+      List<VolumeName> local = VolumeName.of(state, task).stream().filter(name -> VolumeClaims.canRecord(state, name)).toList();
+      boolean mayMove =
           Objects.equals(task.nodeId(), other.nodeId())
-              && VolumeName.of(state, task).stream().anyMatch(name -> name.isWritten() && VolumeClaims.canRecord(state, name));
-      advice = "give each replica its own data with " + (isLocal ? "max_replicas_per_node: 1, or with " : "")
+              && own.task().container().mounts().stream().noneMatch(SharedStorage::isNetworkVolume)
+              && !local.isEmpty()
+              && local.stream().allMatch(name -> VolumeClaims.own(state, name) == null);
+      advice = "give each replica its own data with " + (mayMove ? "max_replicas_per_node: 1, or with " : "")
           + "{{.Task.Slot}} in the name of a new volume";
     } else {
       advice = "stop it with docker service rm " + rival.name()
