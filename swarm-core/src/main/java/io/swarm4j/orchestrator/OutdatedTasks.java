@@ -77,7 +77,10 @@ public final class OutdatedTasks {
       return true;
     }
     Node node = state.node(task.nodeId());
+    // The scheduler checks a pinned task against the limit of the task's own spec.
     return node == null
+        || (task.state().isBefore(TaskState.ASSIGNED)
+            && newTask.placement().maxReplicasPerNode() != oldTask.placement().maxReplicasPerNode())
         || !newTask.placement().allows(node)
         || newTask.placement().demandsMoreThan(oldTask.placement())
         || isOneTooMany(state, service, task, node);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.Placement;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskId;
 import java.util.List;
@@ -82,11 +83,15 @@ class VolumeRemediesTest extends VolumeFixture {
   void aReplicaThatHasUsedASharedRecordIsToldThatALimitForEachNodeCannotMoveIt() {
     createOn("w1", DB.withImage("app").withReplicas(2));
 
-    update("db", spec -> spec.withImage("db"));
+    scale(0);
+    update("db", spec -> spec.withImage("db").withReplicas(2));
     assertWaits("db", "runs the same server on volume data", "{{.Task.Slot}}");
     assertThat(doctor()).doesNotContain("max_replicas_per_node");
 
     update("db", spec -> onePerNode(spec.withImage("app")));
     assertWaits("db", "remove max_replicas_per_node, because another replica has its data there");
+
+    update("db", spec -> CarefulOperator.withPlacement(spec, _ -> Placement.ANYWHERE));
+    assertThat(hosts("db")).containsExactly("w1", "w1");
   }
 }
