@@ -162,7 +162,7 @@ final class VolumeKeeper implements Reconciler {
     if (deleted) {
       UnrecordedVolumes.nodeRemoved(tx, node);
       VolumeClaims.nodeRemoved(tx, node);
-      PendingDeletions.of(tx, node.id()).forEach(deletion -> tx.delete(deletion.id()));
+      PendingDeletions.nodeRemoved(tx, node.id());
       return;
     }
     if (before != null && !before.hostname().equals(node.hostname())) {

@@ -94,4 +94,26 @@ class VolumeRemediesTest extends VolumeFixture {
     update("db", spec -> CarefulOperator.withPlacement(spec, _ -> Placement.ANYWHERE));
     assertThat(hosts("db")).containsExactly("w1", "w1");
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"machine", "disk"})
+  void aDeletedVolumeThatReturnsIsNotUsedWithoutAccept(String absent) {
+    createOn("w1", DB);
+    scale(0);
+    if (absent.equals("disk")) {
+      rebootWithoutDisk();
+      user.volumes().delete("data");
+      settle();
+      copyTo("w1");
+    } else {
+      cluster.powerOff("w1", false);
+      user.volumes().delete("data");
+      join("w1", removeNode("w1"));
+    }
+    settle();
+
+    scale(1);
+
+    assertThat(hosts("db")).hasSize(1).doesNotContain("w1");
+  }
 }

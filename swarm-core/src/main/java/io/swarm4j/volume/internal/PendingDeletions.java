@@ -2,6 +2,7 @@ package io.swarm4j.volume.internal;
 
 import static io.swarm4j.store.internal.Epochs.DELETIONS;
 
+import io.swarm4j.agent.Volumes;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.StoredRecord;
@@ -80,6 +81,17 @@ public final class PendingDeletions {
 
   static boolean isPending(State state, @Nullable NodeId node, String scope, String volume) {
     return DELETIONS.with(String.valueOf(node)).find(state, name(state, scope, volume)) != null;
+  }
+
+  /** Drops the deletions of a removed node. Its machine may join again with those volumes. */
+  public static void nodeRemoved(Transaction tx, NodeId node) {
+    for (StoredRecord deletion : of(tx, node)) {
+      String scope = HeldVolumes.scopeName(tx, new Volumes.Held(scope(deletion), volume(deletion)));
+      if (scope != null) {
+        VolumeMarks.setFormerCopies(tx, scope, volume(deletion));
+      }
+      tx.delete(deletion.id());
+    }
   }
 
   private static String name(State state, String scope, String volume) {

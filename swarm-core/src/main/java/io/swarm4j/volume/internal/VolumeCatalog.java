@@ -137,8 +137,8 @@ public final class VolumeCatalog {
     }
     Transaction whole = Confinement.whole(tx);
     requireUnused(whole, volume);
-    if (whole.node(volume.home()) == null) {
-      VolumeMarks.setFormerCopies(whole, volume.scope(), volume.name()); // The machine may join again.
+    if (whole.node(volume.home()) == null || VolumeCopies.of(whole, volume).presence() == CopyFacts.Presence.MISSING) {
+      VolumeMarks.setFormerCopies(whole, volume.scope(), volume.name()); // The machine or its disk may return.
     }
     for (Volume alias : Sites.aliases(whole, volume)) {
       PendingDeletions.add(whole, alias.home(), alias.scope(), alias.name());
