@@ -200,4 +200,32 @@ class VolumesAfterRestoreTest extends VolumeFixture {
         .anyMatch(node ->
             node.hostname().equals(hostname) && node.status().state() == Node.NodeState.READY);
   }
+
+  @Test
+  void theCheckNamesDataThatWasCreatedAfterTheBackupOfAReleasedVolume() {
+    createOn("w1", DB);
+    scale(0);
+    user.volumes().release("data");
+    View backup = cluster.view();
+    set("m1", Node.Availability.PAUSE);
+    scale(1);
+
+    restore(backup);
+
+    assertThat(sim.swarm().volumes().checkRestore())
+        .contains("node w2 has a copy of volume acme/data, which is not recorded");
+  }
+
+  @Test
+  void theCheckNamesEachRecordedFolder() {
+    actAsOperator();
+    createOn("w1", mounting(DB, FOLDER));
+
+    restore(cluster.view());
+
+    assertThat(user.volumes().checkRestore())
+        .singleElement()
+        .asString()
+        .startsWith("folder /srv/data is recorded on node w1");
+  }
 }

@@ -164,6 +164,14 @@ public final class UnrecordedVolumes {
           .toList();
     }
 
+    /** Returns the unrecorded copies of each volume that has any. */
+    List<List<Volume>> all() {
+      return read().keySet().stream()
+          .flatMap(held -> Stream.ofNullable(HeldVolumes.scopeName(state, held)).map(scope -> copiesOf(scope, held.name())))
+          .filter(copies -> !copies.isEmpty())
+          .toList();
+    }
+
     private Map<Held, List<Node>> read() {
       Map<Held, List<Node>> all = new HashMap<>();
       holders(state).forEach(node -> of(state, node.id()).forEach(held -> all.computeIfAbsent(held, _ -> new ArrayList<>()).add(node)));

@@ -2,6 +2,7 @@ package io.swarm4j.volume.internal;
 
 import io.swarm4j.agent.internal.CopyFacts;
 import io.swarm4j.agent.internal.DataRemedies;
+import io.swarm4j.agent.internal.EngineVolumeNames;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
@@ -122,6 +123,9 @@ public final class VolumeFindings {
       if (copy.claims().isEmpty()) {
         continue;
       }
+      if (EngineVolumeNames.isFolder(copy.name())) {
+        found.add("folder " + copy.name() + " is recorded on node " + copy.hostname() + ", and nodes do not report whether it has moved since");
+      }
       if (state.node(copy.home()) == null) {
         found.add("node " + copy.hostname() + " has not joined again, and may have newer data");
       }
@@ -133,6 +137,16 @@ public final class VolumeFindings {
               found.add(
                   "node " + other.hostname() + " has a further copy of volume " + UnrecordedVolumes.qualifiedName(copy)
                       + ", which is recorded on node " + copy.hostname()));
+    }
+    for (List<Volume> copies : unrecorded.all()) {
+      Volume first = copies.getFirst();
+      // A task takes the only copy of a name without a record, unless users have given a copy up.
+      if ((VolumeMarks.hasFormerCopies(state, first.scope(), first.name())
+              || copies.stream().anyMatch(other -> !Sites.shareAll(state, other.home(), first.home())))
+          && VolumeIndex.named(state, first.scope(), first.name()).stream().allMatch(copy -> copy.claims().isEmpty())) {
+        copies.forEach(copy ->
+            found.add("node " + copy.hostname() + " has a copy of volume " + UnrecordedVolumes.qualifiedName(copy) + ", which is not recorded"));
+      }
     }
     return List.copyOf(found);
   }
