@@ -122,7 +122,7 @@ class NodeRecoveryTest {
     SwarmNode second = nodes.own(withVolumes("x2", List.of()).start());
     second.join(first.joinToken(NodeRole.MANAGER), first.address(), NodeRole.MANAGER);
     ServiceSpec db =
-        ServiceSpec.of("db", "db").withLabels(Map.of("swarm4j.moves.local-data", "requires"));
+        ServiceSpec.of("db", "db");
     first.swarm().nodes().availability("m1", Node.Availability.PAUSE);
     first
         .swarm()
@@ -146,12 +146,11 @@ class NodeRecoveryTest {
                 : withVolumes("m1", List.of()).forceNewCluster(nodes.builder("m1").planRecovery()));
 
     Swarm swarm = recovered.swarm();
+    assertThat(swarm.volumes().checkRestore()).containsExactly("node x2 has not joined again, and may have newer data");
+    swarm.volumes().confirmRestore();
     assertThat(
             swarm.await(
-                view ->
-                    view.tasks().stream()
-                        .anyMatch(
-                            task -> task.status().err().contains("node x2, which was removed")),
+                view -> view.tasks().stream().anyMatch(task -> task.status().err().contains("node x2, which was removed")),
                 TestNodes.LIMIT))
         .isTrue();
     SwarmNode returned =

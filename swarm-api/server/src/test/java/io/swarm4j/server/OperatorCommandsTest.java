@@ -11,7 +11,6 @@ import io.swarm4j.engine.Caller;
 import io.swarm4j.engine.ClientCertificates;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
-import io.swarm4j.model.Mount;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Notice;
@@ -221,17 +220,11 @@ class OperatorCommandsTest {
   @Test
   void aNoticeChangesNeitherTheDoctorsOutputNorItsExitCode() {
     Path socket = folder.resolve("engine.sock");
-    try (SwarmNode node = node("m1").start();
+    try (SwarmNode node = node("m1").runtime(new WithNotice()).start();
         EngineApi api = EngineApi.of(NodeSeat.of(node)).unixSocket(socket).start()) {
       assertThat(api.hosts()).hasSize(1);
       node.init();
       Swarm swarm = node.swarm();
-      swarm
-          .services()
-          .create(
-              ServiceSpec.of("db", "app")
-                  .withMount(Mount.bind("/srv/db", "/data"))
-                  .withLabel("swarm4j.moves.local-data", "requires"));
       StringWriter out = new StringWriter();
       StringWriter err = new StringWriter();
       CommandLine line =
@@ -242,16 +235,52 @@ class OperatorCommandsTest {
                   line, new String[] {"doctor", "--engine", socket.toString()}))
           .isZero();
       assertThat(out.toString().lines()).containsExactly("ok");
-      assertThat(err.toString())
-          .startsWith("notice: service db: ")
-          .contains("/srv/db", "use a named volume");
+      assertThat(err.toString().lines()).containsExactly("notice: " + WithNotice.NOTICE);
       assertThat(NodeSocket.ask(socket, "GET", "/swarm4j/doctor")).isEqualTo("ok");
-      assertThat(run("explain", "--engine", socket.toString(), "db")).contains("/srv/db");
+      
       assertThat(swarm.doctor().check())
           .allMatch(Diagnosis::isHealthy)
           .flatMap(Diagnosis::notices)
-          .map(Notice::kind)
-          .containsExactly(Notice.Kind.UNPROTECTED_BIND_MOUNT);
+          .containsExactly(WithNotice.NOTICE);
+    }
+  }
+
+  private static final class WithNotice extends IdleDataPlane {
+    static final Notice NOTICE = new Notice(Notice.Kind.PORT_CLOSED_ON_IPV6, "port 80", "it is closed", "bind it to IPv4");
+
+    @Override
+    public CompletionStage<List<Notice>> notices() {
+      return CompletableFuture.completedFuture(List.of(NOTICE));
+    }
+  }
+
+  @Test
+  void bothDoctorsReportATaskThatWaitsForItsDataUntilItsVolumeIsReleased() {
+    String socket = folder.resolve("engine.sock").toString();
+    try (SwarmNode node = node("m1").start();
+        SwarmNode worker = node("w1").start();
+        EngineApi api = EngineApi.of(NodeSeat.of(node)).unixSocket(Path.of(socket)).start()) {
+      assertThat(api.hosts()).hasSize(1);
+      node.init();
+      worker.join(node.joinToken(NodeRole.WORKER), node.address());
+      Swarm swarm = node.swarm();
+      Duration limit = Duration.ofMinutes(1);
+      ServiceSpec db = ServiceSpec.of("db", "app").withVolume("data", "/data");
+      swarm.services().create(db.withConstraint("node.hostname==w1"));
+      swarm.services().awaitConverged("db", limit);
+      swarm.services().remove("db");
+      assertThat(swarm.await(view -> view.tasks().isEmpty(), limit)).isTrue();
+      swarm.services().create(db.withConstraint("node.hostname==m1"));
+
+      assertThat(run("doctor", "--engine", socket))
+          .startsWith("1 task db.1 waits: volume data is on node w1")
+          .contains("swarm4j volume release data@w1");
+      assertThat(swarm.doctor().check()).anyMatch(diagnosis -> !diagnosis.isHealthy());
+
+      assertThat(run("volume", "release", "--engine", socket, "data@w1")).startsWith("0 ");
+      swarm.services().awaitConverged("db", limit);
+      assertThat(run("doctor", "--engine", socket)).isEqualTo("0 ok");
+      assertThat(run("volume", "confirm-restore", "--engine", socket)).isEqualTo("0 tasks can start with local volumes");
     }
   }
 
