@@ -1,11 +1,6 @@
 package io.swarm4j.orchestrator;
 
 import io.swarm4j.model.Internal;
-import io.swarm4j.model.Volume;
-import io.swarm4j.store.Change;
-import io.swarm4j.store.internal.LostRevisions;
-import io.swarm4j.volume.internal.UnrecordedVolumes;
-import io.swarm4j.volume.internal.VolumeMarks;
 
 /**
  * Connects the orchestrator to the records of local volumes.
@@ -24,9 +19,5 @@ public final class LocalData {
 
 
 
-  /** Checks whether a change of a record can change the {@link Home} of a slot. */
-  static boolean mayChangeHomes(Change change) {
-    return change.latest() instanceof Volume || UnrecordedVolumes.concern(change) || LostRevisions.concern(change) || VolumeMarks.concern(change);
-  }
 
 }

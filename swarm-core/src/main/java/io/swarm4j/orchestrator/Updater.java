@@ -25,6 +25,7 @@ import io.swarm4j.orchestrator.internal.Placements;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.volume.internal.Home;
+import io.swarm4j.volume.internal.HomeWatch;
 import io.swarm4j.volume.internal.ServerClaims;
 import java.time.Duration;
 import java.time.Instant;
@@ -130,7 +131,7 @@ public final class Updater implements Reconciler {
         serviceChanged((Service) change.before(), service, change.after() == null);
       } else if (!rollouts.isEmpty() && ServerClaims.in(change.after()) != null) {
         claimChanged(tx, change);
-      } else if (LocalData.mayChangeHomes(change)) {
+      } else if (HomeWatch.concernsRecords(change)) {
         // Rechecks the roll-outs that are waiting for a suitable node. A volume has changed or was
         // deleted, so a slot that had to stay on the volume's node may now be free to run
         // elsewhere.

@@ -13,12 +13,14 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.volume.internal.DataPolicies;
 import io.swarm4j.volume.internal.Home;
+import io.swarm4j.volume.internal.HomeWatch;
 import io.swarm4j.volume.internal.JoinOrder;
 import io.swarm4j.volume.internal.LastSlots;
 import io.swarm4j.volume.internal.PendingDeletions;
@@ -53,7 +55,7 @@ final class VolumeKeeper implements Reconciler {
    */
   private final Set<ServiceId> services = new HashSet<>();
 
-  private final Set<TaskId> unstarted = new LinkedHashSet<>();
+  private HomeWatch unstarted = new HomeWatch();
   private final Set<TaskId> unchecked = new LinkedHashSet<>();
 
   @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
@@ -89,7 +91,7 @@ final class VolumeKeeper implements Reconciler {
 
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
-    boolean homesChanged = false;
+    
     boolean released = false;
     for (Change change : changes) {
       JoinOrder.follow(tx, change);
@@ -98,29 +100,22 @@ final class VolumeKeeper implements Reconciler {
           taskChanged(tx, (Task) change.before(), task, change.after() == null);
         }
       } else if (change.latest() instanceof Service service) {
-        homesChanged |= serviceChanged(tx, (Service) change.before(), service, change.after() == null);
+        serviceChanged(tx, (Service) change.before(), service, change.after() == null);
       } else if (change.latest() instanceof Node node) {
         nodeChanged(tx, (Node) change.before(), node, change.after() == null);
-        homesChanged = true;
       } else if (change.after() == null && change.before() instanceof Scope scope) {
         VolumeMarks.scopeRemoved(tx, scope.name());
       } else if (changesPolicy(change)) {
         tx.services().forEach(service -> VolumeCopies.followPolicy(tx, service));
-        homesChanged = true;
-      } else if (LocalData.mayChangeHomes(change)) {
-        homesChanged = true;
-        if (change.after() == null && change.before() instanceof Volume volume) {
-          VolumeCopies.forgetIfReleased(tx, volume.id());
-          released = true;
-        }
+        } else if (change.after() == null && change.before() instanceof Volume volume) {
+        VolumeCopies.forgetIfReleased(tx, volume.id());
+        released = true;
       }
     }
     if (released) {
       LastSlots.forgetReleased(tx);
     }
-    if (homesChanged) {
-      unchecked.addAll(unstarted);
-    }
+    unchecked.addAll(unstarted.concernedBy(changes, tx));
     for (Iterator<TaskId> i = unchecked.iterator(); i.hasNext() && !tx.isFull(); ) {
       TaskId id = i.next();
       i.remove();
@@ -141,12 +136,12 @@ final class VolumeKeeper implements Reconciler {
             && !Objects.equals(former.policy(), scope.policy()));
   }
 
-  /** Handles the change of a service, and returns whether the change can concern any home. */
-  private boolean serviceChanged(Transaction tx, @Nullable Service before, Service service, boolean deleted) {
+  private void serviceChanged(Transaction tx, @Nullable Service before, Service service, boolean deleted) {
     if (deleted) {
-      return services.remove(service.id());
-    } else if (!DataPolicies.hasLocalDataInAnySpec(service)) {
-      return false;
+      services.remove(service.id());
+    }
+    if (deleted || !DataPolicies.hasLocalDataInAnySpec(service)) {
+      return;
     }
     services.add(service.id());
     if (before != null && !LastSlots.isStopped(before) && LastSlots.isStopped(service)) {
@@ -155,7 +150,7 @@ final class VolumeKeeper implements Reconciler {
     if (before == null || !before.spec().labels().equals(service.spec().labels())) {
       VolumeCopies.followPolicy(tx, service);
     }
-    return before == null || before.specVersion() != service.specVersion() || service.isRemoved();
+    
   }
 
   private static void nodeChanged(Transaction tx, @Nullable Node before, Node node, boolean deleted) {
@@ -202,7 +197,6 @@ final class VolumeKeeper implements Reconciler {
 
   private void noteUnstarted(Task task) {
     if (isUnstarted(task)) {
-      unstarted.add(task.id());
       unchecked.add(task.id());
     } else {
       unstarted.remove(task.id());
@@ -219,9 +213,11 @@ final class VolumeKeeper implements Reconciler {
     Task task = tx.task(id);
     Service service = task == null ? null : tx.service(task.serviceId());
     if (task == null || service == null || service.isRemoved() || !isUnstarted(task)) {
+      unstarted.remove(id);
       return;
     }
     Home home = Home.of(tx, task);
+    unstarted.add(tx, task, home.isUndecided() || TaskWaits.isUnschedulable(task));
     NodeId node = Objects.requireNonNull(task.nodeId());
     if (home.admits(node)) {
       VolumeClaims.bind(tx, task);
@@ -248,7 +244,7 @@ final class VolumeKeeper implements Reconciler {
   @Override
   public void end() {
     services.clear();
-    unstarted.clear();
+    unstarted = new HomeWatch();
     unchecked.clear();
     servers.end();
   }

@@ -39,7 +39,8 @@ final class HomeGate {
   private final Eligibility eligibility;
   private final ClusterModel model;
   private final Set<TaskId> waiting = new LinkedHashSet<>();
-  private boolean hasDelayed;
+  /** The tasks that wait for their stacks. Their waits end with time, so only a poll checks them. */
+  private final Set<TaskId> delayed = new LinkedHashSet<>();
 
   HomeGate(PlacementOptions options, ClusterModel model, State state) {
     this.eligibility = new Eligibility(options.filters());
@@ -91,7 +92,7 @@ final class HomeGate {
 
   /** Returns the tasks whose wait is over to the scheduler. Returns false if work remains. */
   boolean release(Transaction tx) {
-    hasDelayed = false;
+    
     for (Iterator<TaskId> i = waiting.iterator(); i.hasNext(); ) {
       if (tx.isFull()) {
         return false;
@@ -105,7 +106,10 @@ final class HomeGate {
       String obstacle = obstacle(task, home, tx);
       if (obstacle != null) {
         explain(task, obstacle, tx);
-        hasDelayed |= home.kind() == Home.Kind.NEW && VolumeNeighbors.awaitsStack(tx, task);
+        if (awaitsStack(task, home, tx)) {
+          delayed.add(task.id());
+          i.remove();
+        }
       } else {
         tx.put(task.withStatus(task.status().because(Reason.InProgress.of(task.state()), "")));
         i.remove();
@@ -116,14 +120,24 @@ final class HomeGate {
 
   /** Checks whether {@link #release} has left a task whose wait ends without any change of the state. */
   boolean needsPolling() {
-    return hasDelayed;
+    return !delayed.isEmpty();
+  }
+
+  /** Makes the next {@link #release} check the tasks that wait for their stacks. */
+  void poll() {
+    waiting.addAll(delayed);
+    delayed.clear();
+  }
+
+  private static boolean awaitsStack(Task task, Home home, Transaction tx) {
+    return home.kind() == Home.Kind.NEW && VolumeNeighbors.awaitsStack(tx, task);
   }
 
   /** Describes why a task must wait here, or returns null if it need not. */
   private @Nullable String obstacle(Task task, Home home, Transaction tx) {
     if (home.onlyNode() != null) {
       return null;
-    } else if (home.kind() == Home.Kind.NEW && VolumeNeighbors.awaitsStack(tx, task)) {
+    } else if (awaitsStack(task, home, tx)) {
       return STACK;
     }
     ServiceSpec spec = tx.specOf(task);

@@ -13,7 +13,6 @@ import io.swarm4j.orchestrator.Preemption;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.time.Timer;
 import io.swarm4j.volume.internal.Home;
 import io.swarm4j.volume.internal.VolumeClaims;
 import java.time.Duration;
@@ -47,7 +46,7 @@ final class SchedulingTurns {
   private final ClusterModel model;
   private final QuotaGate quotas;
   private final HomeGate homes;
-  private Timer poll = Timer.NONE;
+  private boolean polls;
 
   SchedulingTurns(PlacementOptions options, Control control, State state) {
     this.control = control;
@@ -97,9 +96,13 @@ final class SchedulingTurns {
     if (!homes.release(tx) || !quotas.release(tx) || !backlog.isEmpty()) {
       control.again();
     }
-    if (homes.needsPolling()) {
-      poll.cancel();
-      poll = control.after(POLL, later -> control.again());
+    if (homes.needsPolling() && !polls) {
+      polls = true;
+      control.after(POLL, _ -> {
+        polls = false;
+        homes.poll();
+        control.again();
+      });
     }
   }
 

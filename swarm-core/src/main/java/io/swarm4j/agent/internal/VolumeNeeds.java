@@ -44,8 +44,8 @@ public record VolumeNeeds(boolean required, List<Need> volumes, @Nullable Permit
    */
   public record Permit(boolean granted, @Nullable Reason reason, String message) {}
 
-  /** Checks whether the task waits for the server of another task. */
-  public boolean namesRival() {
-    return permit != null && permit.reason() != null;
+  /** Checks whether the leader makes the task wait. */
+  public boolean isHeld() {
+    return (permit != null && permit.reason() != null) || volumes.stream().anyMatch(need -> need.hold() != null);
   }
 }

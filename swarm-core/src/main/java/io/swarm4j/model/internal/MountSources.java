@@ -42,7 +42,9 @@ public record MountSources(
   }
 
   public String expand(String text) {
-    return expand(text, true);
+    // Parsing would dominate the cost of the usual template, which has only this placeholder.
+    String simple = slot == null || !text.contains(SLOT) ? text : text.replace(SLOT, slot.toString());
+    return simple.contains("{{") ? expand(text, true) : simple;
   }
 
   private String expand(String text, boolean withVariables) {

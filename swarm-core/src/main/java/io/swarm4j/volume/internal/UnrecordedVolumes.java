@@ -137,7 +137,7 @@ public final class UnrecordedVolumes {
   }
 
   /** Checks whether a change concerns the list of a node. */
-  public static boolean concern(Change change) {
+  static boolean concern(Change change) {
     return RECORDS.includes(change.latest());
   }
 

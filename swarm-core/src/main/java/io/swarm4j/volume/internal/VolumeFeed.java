@@ -30,6 +30,7 @@ public final class VolumeFeed {
   /** The conditions that were last sent for each task with mounts that has yet to start. */
   private final Map<TaskId, VolumeNeeds> unstarted = new LinkedHashMap<>();
 
+  private final HomeWatch watch = new HomeWatch();
   private @Nullable Map<NodeId, Set<VolumeId>> byNode;
   private @Nullable StartConditions conditions;
 
@@ -63,6 +64,7 @@ public final class VolumeFeed {
     }
     VolumeNeeds needs = conditions(view).of(task);
     unstarted.put(task.id(), needs);
+    watch.add(view, task, needs.isHeld());
     return Encoded.of(VolumeNeeds.class, needs);
   }
 
@@ -82,25 +84,18 @@ public final class VolumeFeed {
     View view = commit.after();
     conditions = null;
     Map<NodeId, Set<VolumeId>> volumes = new LinkedHashMap<>();
-    boolean mayChangeNeeds = false;
-    boolean mayChangeWaits = false;
     for (Change change : commit.changes()) {
       if (!(change.latest() instanceof Task task)) {
-        mayChangeNeeds |= !(change.latest() instanceof StoredRecord record) || record.isReserved();
         collect(commit, change, volumes);
-      } else if (change.after() == null || !mayStart(task)) {
-        unstarted.remove(task.id());
-        mayChangeWaits |= !task.isDesiredAlive(); // The reason for a wait describes the other task.
+      } else if ((change.after() == null || !mayStart(task)) && unstarted.remove(task.id()) != null) {
+        watch.remove(task.id());
       }
     }
-    boolean all = mayChangeNeeds;
     List<Task> tasks =
-        (mayChangeNeeds || mayChangeWaits ? unstarted : Map.<TaskId, VolumeNeeds>of())
-            .entrySet().stream()
-                .filter(sent -> all || sent.getValue().namesRival())
-                .flatMap(sent -> Stream.ofNullable(view.task(sent.getKey())))
-                .filter(task -> !conditions(view).of(task).equals(unstarted.get(task.id())))
-                .toList();
+        watch.concernedBy(commit.changes(), view).stream()
+            .flatMap(id -> Stream.ofNullable(view.task(id)))
+            .filter(task -> !conditions(view).of(task).equals(unstarted.get(task.id())))
+            .toList();
     return new Affected(volumes, tasks);
   }
 

@@ -51,7 +51,7 @@ public final class VolumeMarks {
   }
 
   /** Checks whether a change concerns the marks of a name. */
-  public static boolean concern(Change change) {
+  static boolean concern(Change change) {
     return SHARED.includes(change.latest()) || GIVEN_UP.includes(change.latest());
   }
 }
