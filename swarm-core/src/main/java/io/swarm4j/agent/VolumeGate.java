@@ -96,7 +96,7 @@ final class VolumeGate {
 
   /** Runs {@code start} once the prepared task may start. */
   void beforeStart(Runnable start) {
-    await(!containerChecks, true, start);
+    await(!containerChecks || !requiredVolumes().isEmpty() || use == null, true, start);
   }
 
   /** Notes the start of the task. Lists the volumes if its status does not say that they exist. */
