@@ -52,6 +52,7 @@ final class CarefulOperator {
       Pattern.compile("(?:volume|folder) (\\S+) is on the nodes ([\\w, ]+); choose a node's copy");
   private static final Pattern FORMER =
       Pattern.compile("node (\\w+) has a former or released copy of volume (\\S+);");
+  private static final Pattern APART = Pattern.compile("(\\S+) is on (?:node|the nodes) (\\w+)[\\w, ]*, but ");
   private static final Pattern MOVE = Pattern.compile("accept .*?(\\S+)@(\\w+) NODE");
   private static final Pattern RIVAL = Pattern.compile("docker service rm (\\w+)");
   private static final Pattern CONSTRAINED = Pattern.compile("constraint \\S+ of service (\\w+)");
@@ -168,6 +169,7 @@ final class CarefulOperator {
     Matcher former = FORMER.matcher(message);
     Matcher rival = RIVAL.matcher(message);
     Matcher constrained = CONSTRAINED.matcher(message);
+    Matcher apart = APART.matcher(message);
     Matcher move = MOVE.matcher(message);
     if (missing.find()) {
       Copy copy = new Copy(missing.group(1), missing.group(2));
@@ -206,17 +208,33 @@ final class CarefulOperator {
           .update(constrained.group(1), spec -> withPlacement(spec, p -> p.withConstraints(List.of())));
     } else if (message.contains("remove max_replicas_per_node")) {
       scope.services().update(service, spec -> withPlacement(spec, p -> p.withMaxReplicasPerNode(0)));
-    } else if (message.contains(", but ") && move.find()) {
-      Copy copy = new Copy(move.group(1), move.group(2));
-      if (message.contains("stop the tasks that use it")) {
-        withoutUsers(copy.volume(), () -> release(copy));
-      } else {
-        release(copy);
-      }
+    } else if (apart.find() && move.find()) {
+      bringTogether(new Copy(apart.group(1), apart.group(2)), new Copy(move.group(1), move.group(2)), message);
     } else {
       return false;
     }
     return true;
+  }
+
+  /** Moves the second of two volumes to the machine of the first, or releases one of them. */
+  private void bringTogether(Copy first, Copy second, String message) {
+    Copy target = new Copy(second.volume(), first.machine());
+    // Other services may tie the second volume to its node, so the advice alone can lead in a circle.
+    Copy subject = chance.withProbability(0.3) ? first : second;
+    Runnable remedy =
+        () -> {
+          if (subject.equals(second) && canMove(second) && !listed().contains(target) && chance.withProbability(0.5)) {
+            rows.write(target, rows.content(second));
+            accept(second, target);
+          } else {
+            release(subject);
+          }
+        };
+    if (message.contains("stop the tasks that use it")) {
+      withoutUsers(subject.volume(), remedy);
+    } else {
+      remedy.run();
+    }
   }
 
   /** Ends the wait of a new volume for which each available machine has an older copy. */
@@ -378,10 +396,7 @@ final class CarefulOperator {
   }
 
   private void replace(Copy outdated, Deque<Copy> unlisted) {
-    boolean canMove =
-        scope.volumes().get(outdated.toString()).claims().stream()
-            .allMatch(claim -> claim.slot() instanceof SlotKey.Numbered);
-    if (canMove && !unlisted.isEmpty()) {
+    if (canMove(outdated) && !unlisted.isEmpty()) {
       accept(outdated, unlisted.getFirst());
       unlisted.remove();
     } else {
@@ -393,5 +408,10 @@ final class CarefulOperator {
     return scope.services().list().stream()
         .flatMap(service -> service.spec().task().container().mounts().stream())
         .anyMatch(mount -> volume.matches(mount.source().replace("{{.Task.Slot}}", "\\d+")));
+  }
+
+  private boolean canMove(Copy copy) {
+    return scope.volumes().get(copy.toString()).claims().stream()
+        .allMatch(claim -> claim.slot() instanceof SlotKey.Numbered);
   }
 }

@@ -416,6 +416,11 @@ final class DatabaseOperations implements AutoCloseable {
 
   /** Removes a node whose machine is off, and lets the machine join again with its disk. */
   private void removeAndJoinAgain(String node) {
+    // A slot with a record for each node would add one for the new node to that of the removed node.
+    // The checker, which names copies by their machines, could not tell the two apart.
+    if (maySpread && (data.type() == Mount.MountType.BIND || !rows.inUse().stream().filter(copy -> copy.machine().equals(node)).allMatch(rows::exists))) {
+      return;
+    }
     cluster.powerOff(node, false);
     Map<Held, Set<Integer>> disk = rows.disk(node);
     cluster.join(cluster.submit(_ -> null));
@@ -430,6 +435,7 @@ final class DatabaseOperations implements AutoCloseable {
 
   /** Reboots a machine without its volumes, or with those that it had before. */
   private void toggleDisk(String node) {
+    operator.pass(1);
     cluster.powerOff(node, false);
     Map<Held, Set<Integer>> returning = unmounted.remove(node);
     cluster.note("the disk of " + node + (returning == null ? " is missing" : " is back"));

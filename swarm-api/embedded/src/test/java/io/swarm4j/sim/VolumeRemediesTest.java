@@ -25,9 +25,7 @@ class VolumeRemediesTest extends VolumeFixture {
     update("db", spec -> spec.withVolume("data", "/data"));
 
     assertThat(cluster.runtime("w1").runningTasks()).isEqualTo(old);
-    assertWaits(
-        "db",
-        "volume log is on node w1, but volume data is on node w2",
+    assertWaits( "db", "volume log is on node w1, but volume data is on node w2",
         "stop the tasks that use it",
         "swarm4j volume accept --scope acme data@w2 NODE",
         "docker volume rm data@w2");
