@@ -218,8 +218,13 @@ abstract class VolumeFixture {
 
   /** Asserts that one task waits, and that its status, the explanation and the doctor say why. */
   void assertWaits(String service, String... texts) {
-    assertThat(waits(service)).hasSize(1);
-    assertThat(List.of(waits(service).getFirst(), user.services().explain(service).toString(), doctor()))
-        .allSatisfy(text -> assertThat(text).contains(texts));
+    assertThat(waits(service)).singleElement().asString().contains(texts);
+    assertReported(service, texts);
+  }
+
+  /** Asserts that both the explanation of a service and the doctor contain the given texts. */
+  void assertReported(String service, String... texts) {
+    assertThat(user.services().explain(service).toString()).contains(texts);
+    assertThat(doctor()).contains(texts);
   }
 }

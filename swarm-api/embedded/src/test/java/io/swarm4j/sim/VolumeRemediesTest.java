@@ -25,7 +25,9 @@ class VolumeRemediesTest extends VolumeFixture {
     update("db", spec -> spec.withVolume("data", "/data"));
 
     assertThat(cluster.runtime("w1").runningTasks()).isEqualTo(old);
-    assertWaits( "db", "volume log is on node w1, but volume data is on node w2",
+    assertReported(
+        "db",
+        "volume log is on node w1, but volume data is on node w2",
         "stop the tasks that use it",
         "swarm4j volume accept --scope acme data@w2 NODE",
         "docker volume rm data@w2");
@@ -86,7 +88,8 @@ class VolumeRemediesTest extends VolumeFixture {
     assertWaits("db", "runs the same server on volume data", "{{.Task.Slot}}");
     assertThat(doctor()).doesNotContain("max_replicas_per_node");
 
-    update("db", spec -> onePerNode(spec.withImage("app")));
+    scale(0);
+    update("db", spec -> onePerNode(spec.withImage("app").withReplicas(2)));
     assertWaits("db", "remove max_replicas_per_node, because another replica has its data there");
 
     update("db", spec -> CarefulOperator.withPlacement(spec, _ -> Placement.ANYWHERE));

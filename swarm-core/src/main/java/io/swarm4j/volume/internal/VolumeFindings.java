@@ -11,6 +11,7 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.State;
@@ -43,6 +44,12 @@ public final class VolumeFindings {
           waits.add(task.status().err());
           found.add("task " + state.qualifiedNameOf(task) + " waits: " + task.status().err());
         }
+      }
+      if (service.updateStatus() != null && service.updateStatus().state() == UpdateStatus.State.UPDATING) {
+        state.slotsOf(service.id()).stream()
+            .map(slot -> Home.of(state, service, service.spec(), slot))
+            .filter(home -> home.isUndecided() && !waits.contains(home.text()))
+            .forEach(home -> found.add("the update of service " + service.qualifiedName() + " waits: " + home.text()));
       }
       String sharing = ServerClaims.sharingReplicas(state, service, true);
       if (!sharing.isEmpty()) {
