@@ -135,11 +135,12 @@ final class MachinePower {
     machine.agentLoop = loop;
     machine.watchdog = watchdog;
     machine.runtime.mount(machine.disk);
+    machine.records = new RecordedVolumes();
     machine.agent =
         new AgentAssembly(
                 machine.id,
                 machine.address,
-                new RuntimeWithRecords(machine.disk.attachedTo(machine.runtime), new RecordedVolumes()),
+                new RuntimeWithRecords(machine.disk.attachedTo(machine.runtime), machine.records),
                 UnaryOperator.identity())
             .agent(
                 cluster.options().parts().agentLoop(machine.name, loop),

@@ -1,6 +1,7 @@
 package io.swarm4j.sim;
 
 import io.swarm4j.agent.Agent;
+import io.swarm4j.agent.internal.RecordedVolumes;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.dispatcher.Manager;
@@ -25,6 +26,9 @@ final class SimulatedMachine {
   final Loop hardware;
   final SimulatedDisk disk = new SimulatedDisk();
   SimulatedRuntime runtime;
+
+  /** What the running agent knows of the records of its volumes. */
+  RecordedVolumes records = new RecordedVolumes();
 
   /** The name under which the machine's next process registers, or null if it was never renamed. */
   @Nullable String hostname;

@@ -3,6 +3,7 @@ package io.swarm4j.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.agent.internal.RecordedVolumes;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
@@ -437,5 +438,24 @@ class VolumeDataTest extends VolumeFixture {
     long revision = cluster.view().revision();
     sim.pass(Duration.ofMinutes(10));
     assertThat(cluster.view().revision()).isEqualTo(revision);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aWorkerKeepsRecordedVolumesFromAPrune(boolean required) {
+    RecordedVolumes records = cluster.machine("w1").records;
+    createOn("w1", required ? DB : preferring(DB));
+    scale(0);
+    assertThat(records.protects(data)).isTrue();
+    user.services().remove("db");
+    settle();
+    assertThat(records.protects(data)).isTrue();
+    user.volumes().release("data");
+    settle();
+    assertThat(records.protects(data)).isFalse();
+
+    cluster.powerOff("m1", false);
+    settle();
+    assertThat(records.protects(data)).isTrue();
   }
 }
