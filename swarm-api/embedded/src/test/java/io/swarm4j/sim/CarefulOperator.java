@@ -210,6 +210,8 @@ final class CarefulOperator {
       scope.services().update(service, spec -> withPlacement(spec, p -> p.withMaxReplicasPerNode(0)));
     } else if (apart.find() && move.find()) {
       bringTogether(new Copy(apart.group(1), apart.group(2)), new Copy(move.group(1), move.group(2)), message);
+    } else if (!fitsWithoutData(sim.cluster().view(), task)) {
+      scope.services().update(service, spec -> withPlacement(spec, _ -> Placement.ANYWHERE));
     } else {
       return false;
     }

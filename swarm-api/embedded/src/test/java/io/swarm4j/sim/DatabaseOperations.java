@@ -309,8 +309,8 @@ final class DatabaseOperations implements AutoCloseable {
     if (chance.withProbability(0.4)) {
       spec = spec.withMount(Mount.volume("uploads", "/uploads").withReadOnly(true));
     }
-    if (chance.withProbability(0.3) && exists(database())) {
-      spec = spec.withTask(spec.task().withDependsOn(List.of(new Dependency(database(), Dependency.DependencyCondition.STARTED, false))));
+    if (chance.withProbability(0.3) && exists("web")) {
+      spec = spec.withTask(spec.task().withDependsOn(List.of(new Dependency("web", Dependency.DependencyCondition.STARTED, false))));
     }
     create(name.equals("dump") ? spec.withMode(new ServiceMode.ReplicatedJob(1, 1)) : spec);
   }

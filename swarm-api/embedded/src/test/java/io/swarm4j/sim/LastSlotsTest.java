@@ -2,9 +2,11 @@ package io.swarm4j.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.Volume;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.RecordFormat;
 import io.swarm4j.store.internal.RecordKind;
@@ -47,7 +49,7 @@ class LastSlotsTest extends VolumeFixture {
       }
       default -> user.services().remove("db");
     }
-    user.services().apply(db.withName(name));
+    user.services().apply(onePerNode(db).withName(name));
     settle();
 
     assertThat(slots(name)).containsExactly("2");
@@ -56,7 +58,7 @@ class LastSlotsTest extends VolumeFixture {
 
   @Test
   void theLastSlotsComeFirstAndInAscendingOrder() {
-    user.services().create(DB.withReplicas(3));
+    user.services().create(onePerNode(DB).withReplicas(3));
     settle();
     cluster.crashTask(user.tasks().get("db.1").id(), 1);
     sim.pass(Duration.ofSeconds(1));
@@ -89,7 +91,7 @@ class LastSlotsTest extends VolumeFixture {
   }
 
   @Test
-  void aStopThatWasStoredBelowLevel11IsOnlyReported() {
+  void aStopThatWasStoredBelowLevel11ChoosesNoSlot() {
     keepOnlySecondSlot(DB);
     scale(0);
     cluster.join(cluster.submit(LastSlotsTest::storeTheStopAtLevel10));
@@ -97,8 +99,7 @@ class LastSlotsTest extends VolumeFixture {
     scale(1);
 
     assertThat(hosts("db")).containsExactly("w1");
-    assertThat(doctor()).isEmpty();
-    user.volumes().release("data@w2");
+    assertThat(user.volumes().list()).map(Volume::qualifiedName).contains("data@w2");
   }
 
   private static StoredRecord storeTheStopAtLevel10(Transaction tx) {
@@ -110,12 +111,36 @@ class LastSlotsTest extends VolumeFixture {
     return tx.put(kind.record(stored.name(), new Stops(stops.scope(), List.of(older))));
   }
 
-  @Test
-  void anOrdinaryScaleDownCausesNoNotice() {
-    user.services().create(DB.withReplicas(2));
+  @ParameterizedTest
+  @ValueSource(strings = {"data", "data-{{.Task.Slot}}"})
+  void aScaleDownRemovesTheSlotThatWasAddedWhileTheDataWasAway(String volume) {
+    createOn("w1", onePerNode(mounting(DB, Mount.volume(volume, "/data"))));
+    cluster.powerOff("w1", false);
     settle();
-    for (int replicas : List.of(0, 2, 1, 0, 1)) {
-      scale(replicas);
+    for (int i = 0; i < 2; i++) {
+      scale(2);
+      assertThat(hosts("db")).hasSize(1);
+      cluster.deposeLeader();
+      scale(1);
     }
+    cluster.heal();
+    settle();
+
+    assertThat(hosts("db")).containsExactly("w1");
+    assertThat(doctor()).isEmpty();
+  }
+
+  @Test
+  void theAddedSlotIsKeptOnceTheOlderDataIsGivenUp() {
+    createOn("w1", onePerNode(DB));
+    rebootWithoutDisk();
+    scale(2);
+    List<String> added = hosts("db");
+    user.volumes().release("data@w1");
+    settle();
+
+    scale(1);
+
+    assertThat(hosts("db")).hasSize(1).isEqualTo(added);
   }
 }

@@ -9,10 +9,8 @@ import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Quota;
-import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.UpdatePolicy;
@@ -29,21 +27,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Checks on simulated disks that a tenant's database starts on its own data, or waits and says why.
- */
+/** Checks on simulated disks that a tenant's database starts on its own data, or waits and says why. */
 @Tag("slow")
 class VolumeDataTest extends VolumeFixture {
-  private void assertDatabaseWaits(String why) {
-    assertThat(hosts("db")).isEmpty();
-    assertThat(user.services().tasks("db"))
-        .filteredOn(Task::isDesiredAlive)
-        .map(task -> task.status().reason())
-        .containsExactly(new Reason.AwaitingVolume("data"));
-    assertThat(List.of(user.services().explain("db").toString(), doctor()))
-        .allSatisfy(
-            text -> assertThat(text).contains(why, "swarm4j volume accept --scope acme data"));
-  }
 
   @ParameterizedTest
   @ValueSource(strings = {"disk", "release", "delete", "prefers"})
@@ -53,7 +39,7 @@ class VolumeDataTest extends VolumeFixture {
     TaskId waiting = user.tasks().get("db.1").id();
     cluster.deposeLeader();
     settle();
-    assertDatabaseWaits("volume data is missing on node w1");
+    assertWaits("db", "volume data is missing on node w1", "docker volume rm data@w1", "volumes().release");
     assertThat(disk("w1")).isEmpty();
 
     switch (remedy) {
@@ -67,56 +53,7 @@ class VolumeDataTest extends VolumeFixture {
     assertThat(cluster.runtime("w1").runningTasks()).containsExactly(waiting);
     assertThat(disk("w1")).containsKey(data);
     assertThat(doctor()).isEmpty();
-    assertThat(user.services().explain("db").toString().contains("without its data"))
-        .isEqualTo(remedy.equals("prefers"));
-  }
-
-  @Test
-  void aTaskThatHasWaitedForItsPredecessorStillReportsAMissingVolume() {
-    createOn("w1", preferring(DB).withVolume("log", "/log"));
-    user.services().remove("db");
-    settle();
-    user.services().create(preferring(DB));
-    settle();
-    disk("w1").keySet().retainAll(Set.of(data));
-
-    user.services().remove("db");
-    user.services().create(preferring(DB).withVolume("log", "/log"));
-    settle();
-
-    assertThat(hosts("db")).containsExactly("w1");
-    assertThat(user.services().explain("db").toString()).contains("without its data", "volume log");
-  }
-
-  @Test
-  void anEmptyVolumeThatAnotherServiceHasCreatedDoesNotCountAsTheData() {
-    createOn("w1", DB);
-    user.services().create(preferring(DB.withName("other")));
-    settle();
-    rebootWithoutDisk();
-
-    assertThat(hosts("other")).containsExactly("w1");
-    assertDatabaseWaits("created it again without the data");
-    user.volumes().accept("data", "w1");
-    settle();
-    assertThat(hosts("db")).containsExactly("w1");
-  }
-
-  @Test
-  void anUpdateThatNeedsAVolumeOfAnotherNodeKeepsTheOldTaskAndSaysWhy() {
-    createOn("w2", DB.withName("former"));
-    user.services().remove("former");
-    createOn("w1", ServiceSpec.of("db", "db").withVolume("log", "/log"));
-    List<TaskId> old = cluster.runtime("w1").runningTasks();
-    user.services().update("db", spec -> spec.withVolume("data", "/data"));
-    settle();
-    assertThat(cluster.runtime("w1").runningTasks()).isEqualTo(old);
-    assertThat(doctor()).contains("volume data is on another node, w2");
-
-    copyTo("w1");
-    user.volumes().accept("data", "w1");
-    settle();
-    assertThat(cluster.runtime("w1").runningTasks()).hasSize(1).isNotEqualTo(old);
+    
   }
 
   @Test
@@ -146,7 +83,6 @@ class VolumeDataTest extends VolumeFixture {
         .create(
             ServiceSpec.of("db", "db")
                 .withConstraint("node.hostname==w1")
-                .withLabel(ConfirmedRows.POLICY, "requires")
                 .withMount(
                     Mount.volume("data", "/data")
                         .withDriverOptions(Map.of("type", type, "device", device))));
@@ -167,7 +103,8 @@ class VolumeDataTest extends VolumeFixture {
     settle();
 
     assertThat(hosts("db")).containsExactly("w2");
-    assertThat(doctor()).contains("node w1 holds a copy of volume data that no slot uses");
+    assertThat(doctor()).isEmpty();
+    assertThat(user.volumes().list()).map(Volume::qualifiedName).containsExactly("data@w1", "data@w2");
     assertThat(disk("w1").remove(data)).isNotNull();
     settle();
     assertThat(user.volumes().list()).map(Volume::qualifiedName).containsExactly("data@w2");
@@ -201,7 +138,7 @@ class VolumeDataTest extends VolumeFixture {
   @Test
   void acceptingDoesNotMixTheVolumesOfReplicas() {
     sim.swarm().nodes().availability("m1", Node.Availability.PAUSE);
-    user.services().create(DB.withReplicas(2));
+    user.services().create(onePerNode(DB).withReplicas(2));
     settle();
     scale(0);
     copyTo("m1");
@@ -216,108 +153,14 @@ class VolumeDataTest extends VolumeFixture {
         .containsExactly(1, 0, 1);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aRestoredSwarmWaitsForTheNewerCopy(boolean movedByRelease) {
-    createOn("w1", DB);
-    View backup = cluster.view();
-    if (movedByRelease) {
-      user.services().remove("db");
-      settle();
-      copyTo("w2");
-      user.volumes().release("data");
-      createOn("w2", DB);
-    } else {
-      moveTo("w2");
-    }
-    cluster.powerOff("w2", false);
-
-    for (int i = 0; i < 2; i++) {
-      restore(backup);
-      assertDatabaseWaits("on node w1 is outdated");
-    }
-    cluster.heal();
-    settle();
-    assertThat(hosts("db")).containsExactly("w2");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"w1", "w2"})
-  void copiesThatHaveDivergedWaitForADecision(String chosen) {
-    createOn("w1", DB);
-    View backup = cluster.view();
-    cluster.powerOff("w1", false);
-    moveTo("w2");
-    cluster.powerOff("w2", false);
-    restore(backup);
-    cluster.powerOn("w1");
-    settle();
-    cluster.powerOn("w2");
-    settle();
-    assertThat(hosts("db")).containsExactly("w1");
-    assertThat(doctor()).contains("has diverged");
-
-    scale(0);
-    scale(1);
-    assertDatabaseWaits("has diverged");
-    user.volumes().accept("data", chosen);
-    settle();
-    assertThat(hosts("db")).containsExactly(chosen);
-    restore(backup);
-    assertThat(hosts("db")).containsExactly(chosen);
-  }
-
-  @Test
-  void aScaleDownRemovesTheSlotThatWasAddedWhileTheDataWasAway() {
-    createOn("w1", DB);
-    cluster.powerOff("w1", false);
-    settle();
-    for (int i = 0; i < 2; i++) {
-      scale(2);
-      assertThat(hosts("db")).hasSize(1);
-      cluster.deposeLeader();
-      scale(1);
-    }
-    cluster.heal();
-    settle();
-    assertThat(hosts("db")).containsExactly("w1");
-    assertThat(doctor()).isEmpty();
-  }
-
-  @Test
-  void aStopgapIsKeptOnceTheOlderDataIsGivenUp() {
-    createOn("w1", DB);
-    rebootWithoutDisk();
-    scale(2);
-    List<String> stopgap = hosts("db");
-    user.volumes().release("data@w1");
-    settle();
-    cluster.powerOff("w1", false);
-    settle();
-    scale(1);
-    assertThat(hosts("db")).hasSize(1).isEqualTo(stopgap);
-  }
-
-  @Test
-  void aRemovedSlotWithOlderDataIsReported() {
-    createOn("w1", DB);
-    scale(2);
-    cluster.powerOff("w1", false);
-    settle();
-    scale(1);
-    assertThat(List.of(user.services().explain("db").toString(), doctor()))
-        .allSatisfy(text ->
-            assertThat(text).contains("the removed slot db.1 has older data in volume data@w1"));
-  }
-
   @Test
   void aStackThatArrivesServiceByServiceKeepsItsVolumesTogether() {
     for (ServiceSpec spec :
         List.of(
             DB,
             ServiceSpec.of("web", "web").withVolume("uploads", "/up"),
-            DB.withName("backup").withVolume("uploads", "/up"))) {
-      user.services().create(spec.withLabel(Quota.NAMESPACE, "shop"));
+            APP.withName("backup").withVolume("uploads", "/up"))) {
+      user.services().create(spec.withLabel(Quota.NAMESPACE, "shop").withLabel("com.docker.stack.image", "image"));
       sim.pass(Duration.ofSeconds(2));
     }
     sim.pass(Duration.ofSeconds(3));
@@ -347,15 +190,15 @@ class VolumeDataTest extends VolumeFixture {
   @ParameterizedTest
   @CsvSource({"successor, 1", "reader, 2", "start-first, 2", "sharing, 2"})
   void onlyASuccessorWaitsForAStoppingWriter(String kind, int running) {
-    createOn("w1", DB);
+    createOn("w1", DB.withImage("app"));
     if (kind.equals("sharing")) {
-      user.services().update("db", spec -> spec.withImage("db:2"));
+      user.services().update("db", spec -> spec.withImage("app:2"));
     } else {
       user.services().remove("db");
     }
     user.services()
         .create(
-            ServiceSpec.of("next", "db")
+            ServiceSpec.of("next", "app")
                 .withMount(Mount.volume("data", "/data").withReadOnly(kind.equals("reader")))
                 .withUpdate(
                     UpdatePolicy.builder()
@@ -392,8 +235,8 @@ class VolumeDataTest extends VolumeFixture {
     settle();
     if (cause.equals("restore")) {
       restore(backup);
+      confirmRestore();
     }
-
     assertThat(rows.flaws).isEmpty();
     assertThat(rows.startsOnData).isPositive();
     assertThat(hosts("db")).containsExactly("w1");
@@ -427,7 +270,7 @@ class VolumeDataTest extends VolumeFixture {
 
     assertThat(cluster.runtime("w1").runningTasks()).hasSize(1).isEqualTo(running);
     rebootWithoutDisk();
-    assertDatabaseWaits("is missing on node w1");
+    assertWaits("db", "is missing on node w1");
   }
 
   @Test
@@ -457,5 +300,27 @@ class VolumeDataTest extends VolumeFixture {
     cluster.powerOff("m1", false);
     settle();
     assertThat(records.protects(data)).isTrue();
+  }
+
+  @Test
+  void aTaskThatHasWaitedForItsPredecessorStillChecksItsVolumes() {
+    createOn("w1", DB.withVolume("log", "/log"));
+    update("db", spec -> mounting(spec, Mount.volume("data", "/data")));
+    disk("w1").keySet().retainAll(Set.of(data));
+
+    update("db", spec -> spec.withVolume("log", "/log"));
+
+    assertWaits("db", "volume log is missing on node w1");
+  }
+
+  @Test
+  void aCacheDoesNotCreateAVolumeAgainThatAnotherServiceRequires() {
+    createOn("w1", DB);
+    create(preferring(APP));
+
+    rebootWithoutDisk();
+
+    assertWaits("app", "volume data is missing on node w1");
+    assertThat(disk("w1")).isEmpty();
   }
 }

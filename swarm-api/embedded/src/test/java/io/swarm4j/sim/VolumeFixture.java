@@ -113,12 +113,13 @@ abstract class VolumeFixture {
     settle();
   }
 
-  static ServiceSpec preferring(ServiceSpec spec) {
-    return spec.withLabel(ConfirmedRows.POLICY, "prefers");
+  void confirmRestore() {
+    sim.swarm().volumes().confirmRestore();
+    settle();
   }
 
-  static ServiceSpec with(String policy, ServiceSpec spec) {
-    return spec.withLabel(ConfirmedRows.POLICY, policy);
+  static ServiceSpec preferring(ServiceSpec spec) {
+    return spec.withLabel(ConfirmedRows.POLICY, "prefers");
   }
 
   void set(String node, Node.Availability availability) {
@@ -186,15 +187,17 @@ abstract class VolumeFixture {
     settle();
   }
 
-  /** Leaves the database running in slot 2 on w2, with an older copy of slot 1 on w1. */
+  /** Leaves the database running in slot 2 on w2, with an outdated copy of slot 1 on w1. */
   void keepOnlySecondSlot(ServiceSpec db) {
     createOn("w1", onePerNode(db));
     set("m1", Node.Availability.PAUSE);
     scale(2);
-    cluster.powerOff("w1", false);
-    settle();
+    // A scale-down keeps the oldest data, so slot 1 gets a younger copy.
+    scale(0);
+    String first = db.task().container().mounts().getFirst().source().replace("{{.Task.Slot}}", "1");
+    user.volumes().delete(first + "@w1");
+    scale(2);
     scale(1);
-    cluster.heal();
     set("m1", Node.Availability.ACTIVE);
     settle();
     assertThat(hosts("db")).containsExactly("w2");

@@ -2,14 +2,20 @@ package io.swarm4j.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.Diagnosis;
+import io.swarm4j.LoggedWarnings;
+import io.swarm4j.agent.internal.VolumeSharing;
+import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskId;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that each wait for data says why, and that the remedies which it names work. */
@@ -116,5 +122,119 @@ class VolumeRemediesTest extends VolumeFixture {
     scale(1);
 
     assertThat(hosts("db")).hasSize(1).doesNotContain("w1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"limit, false", "limit, true", "own names, false", "label, false"})
+  void eachRemedyForAWaitingReplicaWorks(String remedy, boolean onFolder) {
+    actAsOperator();
+    createOn("w1", (onFolder ? mounting(DB, FOLDER) : DB).withReplicas(2));
+    assertWaits("db", "runs the same server on");
+    assertThat(waits("db").getFirst())
+        .containsSubsequence("max_replicas_per_node: 1", "{{.Task.Slot}}", VolumeSharing.LABEL + "=true", "destroys a database");
+
+    update(
+        "db",
+        spec ->
+            switch (remedy) {
+              case "limit" -> onePerNode(spec);
+              case "own names" -> mounting(spec, Mount.volume("data-{{.Task.Slot}}", "/data"));
+              default -> spec.withLabel(VolumeSharing.LABEL, "true");
+            });
+
+    assertThat(hosts("db")).hasSize(2);
+    assertThat(remedy.equals("own names") || hosts("db").contains("w1")).isTrue();
+    assertThat(doctor()).isEmpty();
+  }
+
+  @Test
+  void aDeveloperWhoHasRemovedAVolumeIsToldHowToStartEmpty() {
+    actAsOperator();
+    createOn("w1", DB);
+    user.services().remove("db");
+    settle();
+    disk("w1").clear();
+
+    create(DB);
+    assertWaits("db", "volume data is missing on node w1", "swarm4j volume release data@w1", "volumes().release");
+
+    user.volumes().release("data@w1");
+    settle();
+    assertThat(hosts("db")).hasSize(1);
+  }
+
+  @Test
+  void aServiceThatWasRenamedInItsStacksFileNamesPrune() {
+    String file = "{services: {%s: {image: db, volumes: ['data:/data']}}, volumes: {data: {}}}";
+    user.stacks().deployText(file.formatted("db"), ComposeOptions.of("shop"));
+    settle();
+
+    user.stacks().deployText(file.formatted("pg"), ComposeOptions.of("shop"));
+    settle();
+    assertWaits("shop_pg", "task shop_db.1 runs the same server on volume shop_data", "PRUNE");
+
+    user.services().remove("shop_db");
+    settle();
+    assertThat(hosts("shop_pg")).hasSize(1);
+  }
+
+  @Test
+  void aConstraintThatExcludesTheVolumeIsAcceptedAndNamedAtOnce() {
+    actAsOperator();
+    createOn("w1", DB);
+
+    user.services().create(READER.withConstraint("node.role==worker").withConstraint("node.hostname==w2"));
+    sim.pass(Duration.ofSeconds(1));
+
+    assertWaits("reader", "volume data is on node w1", "w2 of service reader");
+    assertThat(waits("reader").getFirst()).doesNotContain("node.role");
+  }
+
+  @Test
+  void constraintsThatLeaveNoNodeForANewVolumeAreAllNamed() {
+    actAsOperator();
+    create(READER.withReplicas(0).withConstraint("node.hostname==w2"));
+
+    user.services().create(DB.withConstraint("node.hostname==w1"));
+    sim.pass(Duration.ofSeconds(1));
+
+    assertWaits("db", "no node for volume data", "w1 of service db", "w2 of service reader");
+  }
+
+  @Test
+  void theDoctorOfTheJavaApiReportsADatabaseWhoseVolumeIsMissing() {
+    createOn("w1", DB);
+    assertThat(sim.swarm().doctor().check()).allMatch(Diagnosis::isHealthy);
+
+    rebootWithoutDisk();
+    sim.pass(Duration.ofMinutes(10));
+
+    assertThat(cluster.runtime("w1").running()).isZero();
+    assertThat(doctor()).contains("task acme/db.1 waits: volume data is missing on node w1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"drain, volume accept", "disk, volumes().release", "replica, max_replicas_per_node"})
+  void aWaitIsLoggedOnceWithItsRemedy(String cause, String remedy) {
+    createOn("w1", DB);
+    try (LoggedWarnings log = new LoggedWarnings()) {
+      switch (cause) {
+        case "drain" -> set("w1", Node.Availability.DRAIN);
+        case "disk" -> rebootWithoutDisk();
+        default -> scale(2);
+      }
+      sim.pass(Duration.ofMinutes(10));
+
+      assertThat(log.warnings()).filteredOn(line -> line.contains(" waits: ")).singleElement().asString().contains(remedy);
+    }
+  }
+
+  @Test
+  void theExplanationAndThePlanOfADrainNameTheTieToANode() {
+    actAsOperator();
+    createOn("w1", DB);
+
+    assertThat(user.services().explain("db").toString()).contains("tied to node w1 by volume data");
+    assertThat(user.nodes().planDrain("w1", Duration.ofMinutes(1)).toString()).contains("db.1", "volume data");
   }
 }
