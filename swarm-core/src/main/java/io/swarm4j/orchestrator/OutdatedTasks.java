@@ -80,6 +80,7 @@ public final class OutdatedTasks {
     // The scheduler checks a pinned task against the limit of the task's own spec.
     return node == null
         || (task.state().isBefore(TaskState.ASSIGNED)
+            && oldTask.placement().maxReplicasPerNode() > 0
             && newTask.placement().maxReplicasPerNode() != oldTask.placement().maxReplicasPerNode())
         || !newTask.placement().allows(node)
         || newTask.placement().demandsMoreThan(oldTask.placement())
