@@ -1,5 +1,6 @@
 package io.swarm4j.orchestrator;
 
+import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Hold;
 import io.swarm4j.model.NotFoundException;
@@ -56,8 +57,8 @@ public final class ServiceWrites {
 
   /**
    * Updates a service to a new spec. An equal spec changes nothing, except that it resumes a
-   * roll-out that was paused by a failure. A change of the update or rollback policy also resumes
-   * such a roll-out.
+   * roll-out that was paused by a failure. A change of the update or rollback policy, or of the label
+   * for multiple writers, also resumes such a roll-out.
    *
    * @return the stored service
    */
@@ -201,7 +202,8 @@ public final class ServiceWrites {
 
   private static boolean hasSamePolicies(ServiceSpec old, ServiceSpec now) {
     return old.effectiveUpdate().equals(now.effectiveUpdate())
-        && old.effectiveRollback().equals(now.effectiveRollback());
+        && old.effectiveRollback().equals(now.effectiveRollback())
+        && VolumeSharing.isDeclared(old) == VolumeSharing.isDeclared(now);
   }
 
   /**
