@@ -68,6 +68,7 @@ final class VolumeGate {
   /** Takes over the conditions of a new assignment. */
   void update(Payload encoded) {
     needs = Encoded.read(VolumeNeeds.class, encoded);
+    located = Map.of(); // A volume may have been removed while the task has waited.
     if (waiting != null && reported) {
       run.report(run.status()); // The leader clears the reason when it orders the task to run.
     }
@@ -135,6 +136,11 @@ final class VolumeGate {
     check();
   }
 
+  private void checkAfresh() {
+    located = Map.of();
+    check();
+  }
+
   /** Continues the waiting step if nothing keeps it, or cancels it if the task is being stopped. */
   void check() {
     Runnable next = waiting;
@@ -148,8 +154,7 @@ final class VolumeGate {
     if (!(hasItsVolumes() && needs.volumes().stream().allMatch(this::hasNoFormerWriter) && (!starts || isPermitted()))) {
       poll = loop.schedule(POLL, () -> {
         overdue |= asking;
-        located = Map.of();
-        check();
+        checkAfresh();
       });
       return;
     }
@@ -243,7 +248,7 @@ final class VolumeGate {
       TaskRun writer = agent.run(id);
       if (writer != null && writer.isLive() && writer.container() instanceof VolumeUser) {
         if (report(new Reason.AwaitingPredecessor(id), "waiting for a stopping task that writes to volume " + need.name())) {
-          writer.over().thenRunAsync(this::check, loop);
+          writer.over().thenRunAsync(this::checkAfresh, loop);
         }
         return false;
       }

@@ -234,4 +234,17 @@ class SecondServerTest extends VolumeFixture {
     assertThat(hosts("db")).hasSize(2);
     assertThat(doctor()).isEmpty();
   }
+
+  @Test
+  void aServerThatHasWaitedForItsRivalChecksItsVolumeAgain() {
+    createOn("w1", DB);
+    create(DB.withName("pg"));
+
+    cluster.crashTask(user.tasks().get("db.1").id(), 1);
+    disk("w1").clear();
+    settle();
+
+    assertThat(disk("w1")).isEmpty();
+    assertWaits("pg", "volume data is missing on node w1");
+  }
 }
