@@ -46,7 +46,7 @@ record StartConditions(State state, Map<NodeId, Map<List<String>, List<Task>>> s
                 name.isWritten(),
                 hold == null ? null : new Hold(hold),
                 name.isWritten() && !name.isFolder() ? formerWriters(task, name) : List.of(),
-                cache || EngineVolumeNames.isKept(name.source())));
+                cache || EngineVolumeNames.isKept(name.source()) || name.isOnDevice()));
       }
     }
     return new VolumeNeeds(needs.stream().anyMatch(need -> !need.cache()), needs, ServerClaims.permit(state, task));

@@ -87,6 +87,11 @@ record VolumeName(Service service, ServiceSpec spec, SlotKey slot, String source
     return mounts.stream().anyMatch(mount -> !mount.readOnly());
   }
 
+  /** Checks whether the volume only names a device, whose files a node finds again without it. */
+  boolean isOnDevice() {
+    return mounts.stream().allMatch(mount -> mount.driverOptions().containsKey("device"));
+  }
+
   /** Checks whether the label of a single writer lists the mount. */
   boolean isLabelled() {
     return mounts.stream().anyMatch(mount -> SharedStorage.isDeclared(spec, mount));
