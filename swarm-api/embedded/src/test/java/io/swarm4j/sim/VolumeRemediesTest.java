@@ -237,4 +237,20 @@ class VolumeRemediesTest extends VolumeFixture {
     assertThat(user.services().explain("db").toString()).contains("tied to node w1 by volume data");
     assertThat(user.nodes().planDrain("w1", Duration.ofMinutes(1)).toString()).contains("db.1", "volume data");
   }
+
+  @Test
+  void theRemedyForAVolumeWithoutARecordNamesNoRecord() {
+    createOn("w1", mounting(APP, Mount.volume("log", "/log")));
+    copyTo("w2");
+    settle();
+
+    create(mounting(DB, Mount.volume("log", "/log"), Mount.volume("data", "/data")));
+    assertWaits("db", "but volume data is on node w2", "swarm4j volume accept --scope acme data NODE");
+    assertThat(doctor()).doesNotContain("data@w2");
+
+    copyTo("w1");
+    user.volumes().accept("data", "w1");
+    settle();
+    assertThat(hosts("db")).containsExactly("w1");
+  }
 }

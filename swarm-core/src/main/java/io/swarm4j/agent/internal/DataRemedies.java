@@ -58,6 +58,10 @@ public final class DataRemedies {
 
   /** Returns the advice for data that is on a node which cannot take the task. */
   public static String move(Volume copy) {
+    if (copy.claims().isEmpty()) {
+      // A volume without a record can be neither released nor named together with its node.
+      return "copy the data to another node and " + choose(copy);
+    }
     return "stop the tasks that use it and then copy the data to another node and run "
         + command("accept", copy.scope(), copy.qualifiedName() + " NODE")
         + ", or " + release(copy.scope(), copy.qualifiedName());
