@@ -53,6 +53,8 @@ final class CarefulOperator {
   private static final Pattern FORMER =
       Pattern.compile("node (\\w+) has a former or released copy of volume (\\S+);");
   private static final Pattern APART = Pattern.compile("(\\S+) is on (?:node|the nodes) (\\w+)[\\w, ]*, but ");
+  private static final Pattern APART_WITHOUT_RECORD =
+      Pattern.compile("nodes? (\\w+)[\\w, ]*, but volume (\\S+) is on (?:node|the nodes) (\\w+).* choose a node");
   private static final Pattern MOVE = Pattern.compile("accept .*?(\\S+)@(\\w+) NODE");
   private static final Pattern RIVAL = Pattern.compile("docker service rm (\\w+)");
   private static final Pattern CONSTRAINED = Pattern.compile("constraint \\S+ of service (\\w+)");
@@ -142,7 +144,8 @@ final class CarefulOperator {
       if (before.isEmpty()) {
         return;
       }
-      Task task = before.stream().filter(each -> !isBehindOwnSlot(each)).findFirst().orElse(null);
+      List<Task> stuck = before.stream().filter(each -> !isBehindOwnSlot(each)).toList();
+      Task task = stuck.isEmpty() ? null : stuck.get(chance.nextInt(stuck.size()));
       String what = describe(task == null ? before.getFirst() : task);
       sim.cluster().note("the operator reads: " + what);
       try {
@@ -170,6 +173,7 @@ final class CarefulOperator {
     Matcher rival = RIVAL.matcher(message);
     Matcher constrained = CONSTRAINED.matcher(message);
     Matcher apart = APART.matcher(message);
+    Matcher unrecorded = APART_WITHOUT_RECORD.matcher(message);
     Matcher move = MOVE.matcher(message);
     if (missing.find()) {
       Copy copy = new Copy(missing.group(1), missing.group(2));
@@ -210,6 +214,12 @@ final class CarefulOperator {
       scope.services().update(service, spec -> withPlacement(spec, p -> p.withMaxReplicasPerNode(0)));
     } else if (apart.find() && move.find()) {
       bringTogether(new Copy(apart.group(1), apart.group(2)), new Copy(move.group(1), move.group(2)), message);
+    } else if (unrecorded.find()) {
+      Copy target = new Copy(unrecorded.group(2), unrecorded.group(1));
+      Copy source = new Copy(unrecorded.group(2), unrecorded.group(3));
+      rows.write(target, rows.content(source));
+      accept(target);
+      rows.waive(source);
     } else if (!fitsWithoutData(sim.cluster().view(), task)) {
       scope.services().update(service, spec -> withPlacement(spec, _ -> Placement.ANYWHERE));
     } else {
@@ -222,7 +232,7 @@ final class CarefulOperator {
   private void bringTogether(Copy first, Copy second, String message) {
     Copy target = new Copy(second.volume(), first.machine());
     // Other services may tie the second volume to its node, so the advice alone can lead in a circle.
-    Copy subject = chance.withProbability(0.3) ? first : second;
+    Copy subject = chance.withProbability(0.3) && listed().contains(first) ? first : second;
     Runnable remedy =
         () -> {
           if (subject.equals(second) && canMove(second) && !listed().contains(target) && chance.withProbability(0.5)) {
@@ -343,7 +353,7 @@ final class CarefulOperator {
       findings(SILENT).forEach(sim.cluster()::powerOn);
       pass(15);
     }
-    rows.forgetLost();
+    rows.restored(ofBackup);
     sim.cluster().note("the operator reads: " + sim.swarm().volumes().checkRestore());
     findings(NAME).forEach(this::chooseNewestCopies);
     // Nodes do not report folders, so the operator must look for those that the backup lacks.

@@ -98,6 +98,9 @@ final class ConfirmedRows {
   /** The names for which users have asked for several copies, or for a cache. */
   private final Set<String> spread = new HashSet<>();
 
+  /** The copies that the restored backup has lacked, until a task or an operator takes them. */
+  private final Set<Copy> forgotten = new HashSet<>();
+
   private final Set<Copy> lost = new HashSet<>();
   private final Set<String> preferring = new HashSet<>();
   private final Map<String, Duration> requiredSince = new HashMap<>();
@@ -294,6 +297,7 @@ final class ConfirmedRows {
       }
       homes.put(use.slot, use.copy);
       lost.remove(use.copy);
+      forgotten.remove(use.copy);
       Set<Integer> rows = current.computeIfAbsent(use.copy, _ -> new TreeSet<>(content(use.copy)));
       if (!mount.readOnly()) {
         content(use.copy).add(++lastRow);
@@ -379,6 +383,12 @@ final class ConfirmedRows {
     current.keySet().stream()
         .filter(copy -> copy.machine.equals(machine) && !isIntact(copy))
         .forEach(lost::add);
+    forgotten.stream().filter(copy -> !isIntact(copy)).forEach(this::waive);
+  }
+
+  /** Records that an operator has removed a node, whose machine then reports no volumes. */
+  void removed(String machine) {
+    forgotten.stream().filter(copy -> copy.machine.equals(machine)).forEach(this::waive);
   }
 
   /** Records that an operator has released or deleted a copy. */
@@ -397,6 +407,7 @@ final class ConfirmedRows {
 
   /** Records that an operator has declared a copy to be the data. */
   void accepted(Copy copy) {
+    forgotten.remove(copy);
     chosen.add(copy);
     current.put(copy, new TreeSet<>(content(copy)));
   }
@@ -413,8 +424,9 @@ final class ConfirmedRows {
     accepted(to);
   }
 
-  /** Forgets the rows that no disk has any more, of which nobody can warn after a restore. */
-  void forgetLost() {
+  /** Records a restore, after which nobody can warn of rows that no disk has any more. */
+  void restored(Set<Copy> ofBackup) {
+    current.keySet().stream().filter(copy -> !ofBackup.contains(copy)).forEach(forgotten::add);
     List.copyOf(current.keySet()).stream().filter(copy -> !isIntact(copy)).forEach(this::waive);
   }
 

@@ -425,6 +425,7 @@ final class DatabaseOperations implements AutoCloseable {
     Map<Held, Set<Integer>> disk = rows.disk(node);
     cluster.join(cluster.submit(_ -> null));
     cluster.removeWorker(node);
+    rows.removed(node);
     operator.pass(any(List.of(2, 20)));
     CompletionStage<NodeId> joined = cluster.addWorker(node, Map.of());
     rows.disk(node).putAll(disk);

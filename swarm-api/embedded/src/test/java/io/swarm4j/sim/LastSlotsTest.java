@@ -52,6 +52,11 @@ class LastSlotsTest extends VolumeFixture {
     user.services().apply(onePerNode(db).withName(name));
     settle();
 
+    if (way.equals("rename")) {
+      assertWaits(name, "volume data is on the nodes w1, w2");
+      user.volumes().accept("data", "w2");
+      settle();
+    }
     assertThat(slots(name)).containsExactly("2");
     assertThat(hosts(name)).containsExactly("w2");
   }

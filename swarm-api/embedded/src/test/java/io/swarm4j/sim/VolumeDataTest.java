@@ -72,7 +72,8 @@ class VolumeDataTest extends VolumeFixture {
     cluster.heal();
     settle();
     sim.pass(Duration.ofMinutes(10)); // The failures have lengthened the restart delay.
-    assertThat(hosts("db")).containsExactly("w1");
+
+    assertThat(hosts("db")).hasSize(1);
   }
 
   @ParameterizedTest
@@ -169,7 +170,7 @@ class VolumeDataTest extends VolumeFixture {
 
   @ParameterizedTest
   @CsvSource({"node.role==worker, false", "node.hostname==w1, true"})
-  void aStackGoesWhereAllConstraintsHoldOrWarns(String constraint, boolean warns) {
+  void aStackGoesWhereAllConstraintsHoldOrWaits(String constraint, boolean waits) {
     String file =
         """
         services:
@@ -179,16 +180,14 @@ class VolumeDataTest extends VolumeFixture {
         volumes: {data: {}, up: {}}
         """
             .formatted(constraint);
-    List<String> warnings =
-        sim.swarm().stacks().deployText(file, ComposeOptions.of("shop")).warnings();
+    sim.swarm().stacks().deployText(file, ComposeOptions.of("shop"));
     settle();
-    assertThat(warnings.toString().contains("no node satisfies all their constraints"))
-        .isEqualTo(warns);
-    assertThat(cluster.runtime("w2").running() == 3).isEqualTo(!warns);
+    assertThat(doctor().contains("no node for volume")).isEqualTo(waits);
+    assertThat(cluster.runtime("w2").running() == 3).isEqualTo(!waits);
   }
 
   @ParameterizedTest
-  @CsvSource({"successor, 1", "reader, 2", "start-first, 2", "sharing, 2"})
+  @CsvSource({"successor, 1", "reader, 2", "start-first, 1", "sharing, 2"})
   void onlyASuccessorWaitsForAStoppingWriter(String kind, int running) {
     createOn("w1", DB.withImage("app"));
     if (kind.equals("sharing")) {

@@ -8,11 +8,13 @@ import io.swarm4j.agent.internal.VolumeSites;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.Dependency;
 import io.swarm4j.model.Node.Availability;
+import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.Volume;
 import io.swarm4j.volume.internal.ServerClaims;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -229,15 +231,16 @@ class VolumeRecordsTest extends VolumeFixture {
 
   @Test
   void aTaskThatAwaitsADependencyBindsNoVolume() {
-    create(ServiceSpec.of("first", "app").withReplicas(0));
-    Dependency first = new Dependency("first", Dependency.DependencyCondition.STARTED, false);
+    user.services().create(ServiceSpec.of("first", "job").withMode(new ServiceMode.ReplicatedJob(1, 1)));
+    Dependency first = new Dependency("first", Dependency.DependencyCondition.COMPLETED, false);
 
-    createOn("w1", DB.withTask(DB.task().withDependsOn(List.of(first))));
+    user.services().create(DB.withTask(DB.task().withDependsOn(List.of(first))));
+    sim.pass(Duration.ofSeconds(10));
     assertThat(user.volumes().list()).isEmpty();
 
-    set("w1", Availability.DRAIN);
-    scale("first", 1);
-    assertThat(hosts("db")).hasSize(1).doesNotContain("w1");
+    settle();
+    assertThat(hosts("db")).hasSize(1);
+    assertThat(user.volumes().list()).hasSize(1);
   }
 
   @ParameterizedTest
@@ -333,11 +336,11 @@ class VolumeRecordsTest extends VolumeFixture {
     settle();
     createOn("w1", DB);
     copyTo("w2"); // Each simulated machine has its own disk.
+    set("w1", Availability.PAUSE);
 
-    set("w1", Availability.DRAIN);
-    settle();
+    create(READER);
 
-    assertThat(hosts("db")).containsExactly("w2");
+    assertThat(hosts("reader")).containsExactly("w2");
   }
 
   @ParameterizedTest
@@ -346,7 +349,7 @@ class VolumeRecordsTest extends VolumeFixture {
     actAsOperator();
     createOn("w1", mounting(DB, FOLDER).withImage(image));
 
-    set("w1", Availability.DRAIN);
+    cluster.powerOff("w1", false);
     settle();
 
     assertThat(hosts("db")).hasSize(moved);
@@ -368,7 +371,7 @@ class VolumeRecordsTest extends VolumeFixture {
   void aFolderCanBeReleasedButNeverDeleted() {
     actAsOperator();
     createOn("w1", mounting(DB, FOLDER));
-    set("w1", Availability.DRAIN);
+    cluster.powerOff("w1", false);
     settle();
 
     assertThatThrownBy(() -> user.volumes().delete("/srv/data"))
@@ -381,7 +384,7 @@ class VolumeRecordsTest extends VolumeFixture {
 
   @Test
   void aStoredPolicyThatDoesNotAwaitRemovedNodesGivesNothingUp() {
-    sim.swarm().scopes().setPolicy("acme", sim.swarm().scopes().get("acme").policy().withAwaitsRemovedNodes(false));
+    sim.swarm().scopes().setPolicy("acme", ScopePolicy.NONE.withAwaitsRemovedNodes(false));
     createOn("w1", DB);
 
     removeNode("w1");

@@ -217,13 +217,18 @@ class VolumeRemediesTest extends VolumeFixture {
   @CsvSource({"drain, volume accept", "disk, volumes().release", "replica, max_replicas_per_node"})
   void aWaitIsLoggedOnceWithItsRemedy(String cause, String remedy) {
     createOn("w1", DB);
+    MissingDataLog leader = new MissingDataLog(cluster.view());
+    cluster.supervision().onCommit(leader);
     try (LoggedWarnings log = new LoggedWarnings()) {
       switch (cause) {
         case "drain" -> set("w1", Node.Availability.DRAIN);
         case "disk" -> rebootWithoutDisk();
         default -> scale(2);
       }
-      sim.pass(Duration.ofMinutes(10));
+      for (int i = 0; i < 3; i++) {
+        settle();
+        leader.runTimers(cluster.view());
+      }
 
       assertThat(log.warnings()).filteredOn(line -> line.contains(" waits: ")).singleElement().asString().contains(remedy);
     }
