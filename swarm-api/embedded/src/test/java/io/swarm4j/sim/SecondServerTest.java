@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UpdatePolicy;
@@ -246,5 +247,19 @@ class SecondServerTest extends VolumeFixture {
 
     assertThat(disk("w1")).isEmpty();
     assertWaits("pg", "volume data is missing on node w1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aServerWithARecordForEachNodeWaitsOnlyOnTheNodeOfItsRival(boolean isGlobal) {
+    createOn("w1", DB);
+    ServiceSpec pg = DB.withName("pg");
+
+    create(isGlobal ? pg.withMode(new ServiceMode.Global()) : onePerNode(pg).withReplicas(3));
+    assertWaits("pg", "task db.1 runs the same server");
+
+    user.services().remove("db");
+    settle();
+    assertThat(hosts("pg")).containsExactlyInAnyOrderElementsOf(NODES);
   }
 }

@@ -106,8 +106,11 @@ public final class VolumeClaims {
     if (node == null || !isToldToStart(task)) {
       return;
     }
+    // The gate withdraws the claims of a server that waits for a rival, so they must not be made again.
+    ServerClaims.Claim server = ServerClaims.of(tx, task.id());
+    boolean hasRival = server != null && server.rival() != null;
     for (VolumeName name : VolumeName.of(tx, task)) {
-      if (canRecord(tx, name) && (name.isPerNode() || !isRecordedOn(tx, name, node))) {
+      if (canRecord(tx, name) && ((name.isPerNode() && !hasRival) || !isRecordedOn(tx, name, node))) {
         Volume own = own(tx, name);
         boolean mayClaim =
             own == null
