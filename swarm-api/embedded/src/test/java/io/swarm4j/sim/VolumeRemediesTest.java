@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Diagnosis;
 import io.swarm4j.LoggedWarnings;
+import io.swarm4j.internal.assembly.MissingDataLog;
 import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.Mount;
