@@ -279,7 +279,7 @@ public final class Agent implements AutoCloseable {
    * after the next acknowledged heartbeat.
    */
   boolean admit(TaskRun run) {
-    return !(unknownWriters > 0 && run.keepsLocalData())
+    return !(unknownWriters > 0 && (run.keepsLocalData() || run.writesToFolder()))
         && fencing.admit(run, connection.hasAssignments());
   }
 
@@ -593,7 +593,7 @@ public final class Agent implements AutoCloseable {
               limit.cancel();
               if (--unknownWriters == 0) {
                 List.copyOf(runs.values()).stream()
-                    .filter(run -> run.isLive() && run.keepsLocalData())
+                    .filter(run -> run.isLive() && (run.keepsLocalData() || run.writesToFolder()))
                     .forEach(TaskRun::advance);
               }
             },

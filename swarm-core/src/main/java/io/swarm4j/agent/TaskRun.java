@@ -733,7 +733,7 @@ final class TaskRun {
         && assignment.service().task().container().mounts().stream().anyMatch(Mount::isLocalData);
   }
 
-  private boolean writesToFolder() {
+  boolean writesToFolder() {
     return assignment != null
         && assignment.service().task().container().mounts().stream()
             .anyMatch(mount -> mount.type() == Mount.MountType.BIND && !mount.readOnly());

@@ -177,4 +177,22 @@ class VolumesAfterRestoreTest extends VolumeFixture {
     assertThatThrownBy(user.volumes()::checkRestore).isInstanceOf(PermissionDeniedException.class);
     assertThatThrownBy(user.volumes()::confirmRestore).isInstanceOf(PermissionDeniedException.class);
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"volume", "folder"})
+  void aServerWaitsForAContainerThatTheBackupLacks(String storage) {
+    actAsOperator();
+    ConfirmedRows rows = new ConfirmedRows(sim, user);
+    createOn("w1", storage.equals("folder") ? mounting(DB, FOLDER) : DB);
+    View backup = cluster.view();
+    crash("db");
+
+    cluster.power().restore(backup);
+    assertThat(sim.swarm().await(view -> isReady(view, "w1"), Duration.ofSeconds(20))).isTrue();
+    sim.pass(Duration.ofSeconds(4));
+    confirmRestore();
+
+    assertThat(rows.flaws).isEmpty();
+    assertThat(hosts("db")).containsExactly("w1");
+  }
 }
