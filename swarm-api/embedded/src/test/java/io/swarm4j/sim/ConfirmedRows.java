@@ -118,19 +118,23 @@ final class ConfirmedRows {
     View view = commit.after();
     view.services().stream().filter(service -> !service.isRemoved()).forEach(this::notePolicy);
     for (Change change : commit.changes()) {
-      if (change.after() instanceof Task task && task.isDesiredAlive() && task.holdsNode()) {
-        String machine = cluster.machineOf(task.nodeId());
-        if (machine == null || view.service(task.serviceId()) == null) {
-          continue;
-        }
-        if (task.state() == TaskState.RUNNING) {
-          running(machine).stream()
-              .filter(container -> container.task().equals(task.id()))
-              .forEach(container -> serve(container, machine));
-        } else if (!task.state().isBefore(TaskState.ASSIGNED)) {
-          assign(view, task, machine);
-        }
+      if (change.after() instanceof Task task) {
+        observe(view, task);
       }
+    }
+  }
+
+  private void observe(View view, Task task) {
+    String machine = task.holdsNode() ? cluster.machineOf(task.nodeId()) : null;
+    if (machine == null || !task.isDesiredAlive() || view.service(task.serviceId()) == null) {
+      return;
+    }
+    if (task.state() == TaskState.RUNNING) {
+      running(machine).stream()
+          .filter(container -> container.task().equals(task.id()))
+          .forEach(container -> serve(container, machine));
+    } else if (!task.state().isBefore(TaskState.ASSIGNED)) {
+      assign(view, task, machine);
     }
   }
 
@@ -313,17 +317,7 @@ final class ConfirmedRows {
         .filter(copy -> !isIntact(copy))
         .forEach(copy -> found(Flaw.DELETED_DATA, copy.toString()));
     View view = cluster.view();
-    for (String machine : cluster.machines()) {
-      for (SimulatedContainer container : running(machine)) {
-        Task task = view.task(container.task());
-        if (task != null
-            && task.isDesiredAlive()
-            && task.state() == TaskState.RUNNING
-            && task.nodeId().equals(cluster.node(machine))) {
-          serve(container, machine);
-        }
-      }
-    }
+    view.tasks().forEach(task -> observe(view, task));
   }
 
   List<SimulatedContainer> running(String machine) {
