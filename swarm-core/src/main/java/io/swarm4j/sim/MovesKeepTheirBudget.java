@@ -123,7 +123,8 @@ final class MovesKeepTheirBudget implements Invariant {
     }
     String what = "task " + state.nameOf(from) + " was stopped for a move ";
     boolean needsItsAddress = successor.status().reason() instanceof Reason.Allocation;
-    if (takeover.startsFirst() && !needsItsAddress) {
+    boolean needsItsData = successor.status().reason() instanceof Reason.AwaitingPredecessor;
+    if (takeover.startsFirst() && !needsItsAddress && !needsItsData) {
       if (!successor.status().isReady()) {
         breach.accept(what + "before its successor " + successor.id() + " was ready");
       }

@@ -262,4 +262,17 @@ class SecondServerTest extends VolumeFixture {
     settle();
     assertThat(hosts("pg")).containsExactlyInAnyOrderElementsOf(NODES);
   }
+
+  @Test
+  void aStartFirstMoveOfAServerOnAShareStopsFirst() {
+    actAsOperator();
+    ConfirmedRows rows = new ConfirmedRows(sim, user);
+    createOn("w1", mounting(DB, SHARE).withUpdate(UpdatePolicy.builder().order(UpdateOrder.START_FIRST).build()));
+
+    set("w1", Node.Availability.DRAIN);
+    settle();
+
+    assertThat(hosts("db")).hasSize(1).doesNotContain("w1");
+    assertThat(rows.flaws).isEmpty();
+  }
 }
