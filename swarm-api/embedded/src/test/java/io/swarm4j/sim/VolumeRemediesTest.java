@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Diagnosis;
 import io.swarm4j.LoggedWarnings;
-import io.swarm4j.internal.assembly.MissingDataLog;
 import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.compose.ComposeOptions;
+import io.swarm4j.internal.assembly.MissingDataLog;
+import io.swarm4j.model.Dependency;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Placement;
@@ -258,5 +259,20 @@ class VolumeRemediesTest extends VolumeFixture {
     user.volumes().accept("data", "w1");
     settle();
     assertThat(hosts("db")).containsExactly("w1");
+  }
+
+  @Test
+  void aMissingVolumeCanBeReleasedWhileAReaderAwaitsItsWriter() {
+    createOn("w1", DB);
+    Dependency db = new Dependency("db", Dependency.DependencyCondition.STARTED, false);
+    create(READER.withTask(READER.task().withDependsOn(List.of(db))));
+    cluster.runtime("w1").runningTasks().forEach(task -> cluster.crashTask(task, 1));
+    disk("w1").clear();
+    settle();
+
+    user.volumes().release("data");
+    settle();
+
+    assertThat(hosts("reader")).hasSize(1).isEqualTo(hosts("db"));
   }
 }

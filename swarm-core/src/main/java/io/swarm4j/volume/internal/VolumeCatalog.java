@@ -6,6 +6,7 @@ import io.swarm4j.agent.internal.EngineVolumeNames;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
@@ -77,7 +78,8 @@ public final class VolumeCatalog {
 
   /**
    * Returns the tasks that currently use a volume. Tasks that the swarm has already shut down on a
-   * node that is down are excluded, and so are tasks that wait for a volume.
+   * node that is down are excluded, and so are tasks that wait for a volume. A task that is not
+   * prepared may show only its wait for a dependency, and is excluded too.
    */
   public static List<Task> users(State state, Volume volume) {
     return usersOn(state, volume.home()).getOrDefault(volume.id(), List.of());
@@ -91,7 +93,8 @@ public final class VolumeCatalog {
       if (task.holdsNode()
           && !task.state().isBefore(TaskState.ASSIGNED)
           && (task.isDesiredAlive() || (home != null && home.status().state() != Node.NodeState.DOWN))
-          && !TaskWaits.isWaitingForVolume(task)) {
+          && !TaskWaits.isWaitingForVolume(task)
+          && !(task.state().isBefore(TaskState.READY) && task.status().reason() instanceof Reason.Waiting)) {
         Stream.concat(names(state, task).stream(), ServerClaims.keptVolumes(state, task).stream())
             .forEach(name -> users.computeIfAbsent(VolumeId.of(task.scope(), name, node), _ -> new ArrayList<>()).add(task));
       }
