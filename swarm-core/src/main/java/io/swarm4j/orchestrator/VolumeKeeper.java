@@ -222,7 +222,11 @@ final class VolumeKeeper implements Reconciler {
     if (home.admits(node)) {
       VolumeClaims.bind(tx, task);
     }
-    boolean misplaced = !home.admits(node) && !home.isUndecided();
+    // A change of the constraints replaces no task whose node satisfies the new ones.
+    boolean mayLeave =
+        !home.isUndecided()
+            || (!OutdatedTasks.isOutdated(tx, service, task) && !Home.of(tx, service, service.forSlot(task.slot()).spec(), task.slot()).isUndecided());
+    boolean misplaced = !home.admits(node) && mayLeave;
     if (task.slot() instanceof SlotKey.Numbered && (misplaced || (!node.equals(home.onlyNode()) && isStuck(tx, task)))) {
       restarts.restart(tx, service, task, MISPLACED, "");
     }

@@ -11,6 +11,7 @@ import io.swarm4j.model.Dependency;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Placement;
+import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskId;
 import java.time.Duration;
@@ -274,5 +275,20 @@ class VolumeRemediesTest extends VolumeFixture {
     settle();
 
     assertThat(hosts("reader")).hasSize(1).isEqualTo(hosts("db"));
+  }
+
+  @Test
+  void aWaitingReplicaFollowsAnAcceptedCopyOnceItsConstraintIsRemoved() {
+    actAsOperator();
+    create(DB.withMode(new ServiceMode.Global()).withName("former"));
+    user.services().remove("former");
+    create(DB.withReplicas(2).withConstraint("node.hostname==w2"));
+    user.volumes().accept("data", "w1");
+    settle();
+    assertWaits("db", "change the constraints");
+
+    update("db", spec -> CarefulOperator.withPlacement(spec, _ -> Placement.ANYWHERE));
+
+    assertThat(hosts("db")).containsExactlyInAnyOrder("w1", "w2");
   }
 }
