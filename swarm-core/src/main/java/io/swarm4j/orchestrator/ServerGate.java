@@ -105,6 +105,8 @@ final class ServerGate {
     // A replica that has waited must not take the data between the two tasks of an updated slot.
     boolean yields =
         claim.rival() != null
+            && tx.task(claim.rival()) instanceof Task former
+            && former.serviceId().equals(task.serviceId())
             && ServiceWrites.isRollingOut(service)
             && !ServiceWrites.isPaused(service)
             && OutdatedTasks.isOutdated(tx, service, task);

@@ -275,4 +275,20 @@ class SecondServerTest extends VolumeFixture {
     assertThat(hosts("db")).hasSize(1).doesNotContain("w1");
     assertThat(rows.flaws).isEmpty();
   }
+
+  @Test
+  void aReplicaThatHasWaitedForAnotherServiceDoesNotWaitForItsOwnUpdate() {
+    set("m1", Node.Availability.PAUSE);
+    ServiceSpec db = onePerNode(DB).withReplicas(2);
+    create(db.withName("former"));
+    create(db);
+    String first = cluster.machineOf(user.tasks().get("db.1").nodeId());
+    cluster.runtime(first).slowDown(Duration.ofHours(1));
+    update("db", spec -> spec.withImage("db:2"));
+
+    user.services().remove("former");
+    settle();
+
+    assertThat(hosts("db")).hasSize(1).doesNotContain(first);
+  }
 }
