@@ -291,4 +291,18 @@ class VolumeRemediesTest extends VolumeFixture {
 
     assertThat(hosts("db")).containsExactlyInAnyOrder("w1", "w2");
   }
+
+  @Test
+  void aTaskWithSeveralNewVolumesNamesTheOneThatHasAFormerCopy() {
+    createOn("w1", DB);
+    user.services().remove("db");
+    settle();
+    user.volumes().release("data");
+    set("m1", Node.Availability.PAUSE);
+    set("w2", Node.Availability.PAUSE);
+
+    create(mounting(DB, Mount.volume("log", "/log"), Mount.volume("data", "/data")));
+
+    assertWaits("db", "swarm4j volume accept --scope acme data NODE");
+  }
 }

@@ -271,12 +271,13 @@ final class HomeSearch {
           "make that node available, or " + DataRemedies.move(beside));
     }
     List<NodeId> unreserved = usable.stream().filter(node -> !reserved.contains(node)).toList();
+    String subject = former.isEmpty() ? fresh.getFirst().source() : former.values().iterator().next().name();
     return new Home(
         Home.Kind.NEW,
         unreserved.size() == own.size() ? null : unreserved,
         neighbors.preferred(),
-        "volume " + fresh.getFirst().source() + " needs a node that all its services allow, and that has no other copy",
-        "make such a node available, or " + DataRemedies.choose(first.scope(), fresh.getFirst().source()));
+        "volume " + subject + " needs a node that all its services allow, and that has no other copy",
+        "make such a node available, or " + DataRemedies.choose(first.scope(), subject));
   }
 
   /** Returns the copies that a task would find in place of an empty volume. */
