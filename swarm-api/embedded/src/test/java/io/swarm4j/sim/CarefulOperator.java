@@ -95,7 +95,7 @@ final class CarefulOperator {
 
   private void askDoctor() {
     View view = sim.cluster().view();
-    List<Task> waiting = waiting().stream().filter(task -> fitsWithoutData(view, task)).toList();
+    List<Task> waiting = waiting().stream().filter(task -> fitsWithoutData(view, task) && !awaitsItsTurn(view, task)).toList();
     unreportedSince.keySet().retainAll(waiting.stream().map(Task::id).toList());
     String report = waiting.isEmpty() ? "" : problems();
     for (Task task : waiting) {
@@ -106,6 +106,14 @@ final class CarefulOperator {
         rows.found(Flaw.UNREPORTED_WAIT, describe(task));
       }
     }
+  }
+
+  /** Checks whether a move has yet to stop a task's predecessor, because other replicas are missing. */
+  private static boolean awaitsItsTurn(View view, Task task) {
+    return task.status().reason() instanceof Reason.AwaitingPredecessor(TaskId id)
+        && view.task(id) instanceof Task former
+        && former.isDesiredAlive()
+        && task.desiredState() == TaskState.READY;
   }
 
   private String problems() {

@@ -187,7 +187,9 @@ final class ConfirmedRows {
       if (onePerNode || spec.mode().isGlobal() || prefers(spec.name())) {
         spread.add(use.copy.volume);
       }
-      boolean exists = assigned.keySet().stream().anyMatch(other -> other.copy.equals(use.copy));
+      boolean exists =
+          current.containsKey(use.copy)
+              || assigned.keySet().stream().anyMatch(other -> other.copy.equals(use.copy) && !other.equals(use));
       List<Copy> others = filledBeside(use.copy);
       boolean mayTake =
           others.isEmpty()
@@ -220,6 +222,9 @@ final class ConfirmedRows {
   }
 
   private void starting(String machine, SimulatedContainer container) {
+    if (cluster.view().task(container.task()) instanceof Task task && task.state().isBefore(TaskState.RUNNING)) {
+      observe(cluster.view(), task);
+    }
     TaskContext context = container.context();
     for (Mount mount : localMounts(context.service())) {
       Use use = use(context.task(), context.service(), mount, machine);
