@@ -291,4 +291,16 @@ class SecondServerTest extends VolumeFixture {
 
     assertThat(hosts("db")).hasSize(1).doesNotContain(first);
   }
+
+  @Test
+  void aWaitingReplicaKeepsItsRecordWhenItsMachineJoinsAgain() {
+    createOn("w1", DB.withImage("app").withReplicas(2));
+    scale(0);
+    update("db", spec -> spec.withImage("db").withReplicas(2));
+
+    join("w1", removeNode("w1"));
+
+    assertThat(hosts("db")).containsExactly("w1");
+    assertThat(user.volumes().get("data").claims()).hasSize(2);
+  }
 }

@@ -253,7 +253,7 @@ public final class VolumeClaims {
     for (VolumeName name : VolumeName.of(tx, task)) {
       Volume own = own(tx, name);
       CopyFacts facts = own == null ? null : VolumeCopies.of(tx, own);
-      if (own == null || facts == null || facts.since() < task.generation() || facts.accepted() > 0) {
+      if (own == null || facts == null || facts.since() < task.generation() || facts.accepted() > 0 || facts.born().isBefore(task.meta().createdAt())) {
         continue;
       }
       if (!own.claims().stream().allMatch(name::isOfSlot)) {
