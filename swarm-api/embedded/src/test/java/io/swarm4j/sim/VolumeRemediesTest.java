@@ -305,4 +305,20 @@ class VolumeRemediesTest extends VolumeFixture {
 
     assertWaits("db", "swarm4j volume accept --scope acme data NODE");
   }
+
+  @Test
+  void aSupersededRecordWhoseVolumeWasNeverCreatedKeepsNoTaskAway() {
+    cluster.runtime("w1").slowDown(Duration.ofHours(1));
+    createOn("w1", DB);
+    cluster.powerOff("w1", false);
+    moveTo("w2");
+    cluster.heal();
+    scale(0);
+    user.volumes().release("data@w2");
+    set("m1", Node.Availability.PAUSE);
+
+    scale(1);
+
+    assertThat(hosts("db")).containsExactly("w1");
+  }
 }

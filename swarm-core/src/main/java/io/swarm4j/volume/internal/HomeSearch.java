@@ -1,5 +1,6 @@
 package io.swarm4j.volume.internal;
 
+import io.swarm4j.agent.internal.CopyFacts;
 import io.swarm4j.agent.internal.DataRemedies;
 import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.model.Node;
@@ -285,9 +286,15 @@ final class HomeSearch {
     List<Volume> records = VolumeIndex.named(state, name.scope(), name.source());
     Set<String> inUse =
         records.stream().filter(copy -> !copy.claims().isEmpty()).map(copy -> Sites.of(state, copy, spec)).collect(Collectors.toSet());
-    return Stream.concat(records.stream(), unrecorded.copiesOf(name.scope(), name.source()).stream())
+    return Stream.concat(records.stream().filter(this::mayExist), unrecorded.copiesOf(name.scope(), name.source()).stream())
         .filter(copy -> !inUse.contains(Sites.of(state, copy, spec)))
         .toList();
+  }
+
+  /** Checks whether a record's node has reported the volume, or the record is older than such reports. */
+  private boolean mayExist(Volume copy) {
+    CopyFacts facts = VolumeCopies.of(state, copy);
+    return facts.presence() != CopyFacts.Presence.UNSEEN || facts.since() == 0;
   }
 
   /** Returns the nodes with the data of other slots that have no task there to keep this slot away. */
