@@ -6,6 +6,7 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
@@ -320,12 +321,14 @@ final class CarefulOperator {
     sim.cluster().note(copy + " is released");
     scope.volumes().release(copy.toString());
     rows.givenUp(copy);
+    rows.tick();
   }
 
   void delete(Copy copy) {
     sim.cluster().note(copy + " is deleted");
     scope.volumes().delete(copy.toString());
     rows.givenUp(copy);
+    rows.tick();
   }
 
   private void accept(Copy copy) {
@@ -355,11 +358,16 @@ final class CarefulOperator {
    * only those that {@code checkRestore} names.
    *
    * @param ofBackup the copies that were in use at the time of the backup
+   * @param hasShare whether a server keeps its data on shared storage
    */
-  void confirmRestore(Set<Copy> ofBackup) {
+  void confirmRestore(Set<Copy> ofBackup, boolean hasShare) {
     for (int i = 0; i < 5 && !findings(SILENT).isEmpty(); i++) {
       findings(SILENT).forEach(sim.cluster()::powerOn);
       pass(15);
+    }
+    if (hasShare) {
+      // The swarm does not say that a node still stops a server which the backup lacks.
+      pass(30);
     }
     rows.restored(ofBackup);
     sim.cluster().note("the operator reads: " + sim.swarm().volumes().checkRestore());
@@ -403,8 +411,8 @@ final class CarefulOperator {
         withoutUsers(volume, () -> replace(outdated, unlisted));
       }
     }
-    if (listed.isEmpty() && unlisted.size() == 1 && isMounted(volume)) {
-      accept(unlisted.remove());
+    if (listed.isEmpty() && unlisted.size() == 1 && tryToAccept(unlisted.getFirst())) {
+      unlisted.remove();
     } else if (listed.isEmpty() && !newest.isEmpty()) {
       for (String machine : sim.cluster().machines()) {
         if (!newest.contains(new Copy(volume, machine))) {
@@ -424,14 +432,18 @@ final class CarefulOperator {
     }
   }
 
-  private boolean isMounted(String volume) {
-    return scope.services().list().stream()
-        .flatMap(service -> service.spec().task().container().mounts().stream())
-        .anyMatch(mount -> volume.matches(mount.source().replace("{{.Task.Slot}}", "\\d+")));
-  }
-
   private boolean canMove(Copy copy) {
     return scope.volumes().get(copy.toString()).claims().stream()
         .allMatch(claim -> claim.slot() instanceof SlotKey.Numbered);
+  }
+
+  /** Accepts a copy, and returns false if no slot of the restored services would use it. */
+  private boolean tryToAccept(Copy copy) {
+    try {
+      accept(copy);
+      return true;
+    } catch (NotFoundException unused) {
+      return false;
+    }
   }
 }

@@ -187,6 +187,9 @@ final class ConfirmedRows {
       if (onePerNode || spec.mode().isGlobal() || prefers(spec.name())) {
         spread.add(use.copy.volume);
       }
+      if (isCache(use.slot)) {
+        chosen.add(use.copy);
+      }
       boolean exists =
           current.containsKey(use.copy)
               || assigned.keySet().stream().anyMatch(other -> other.copy.equals(use.copy) && !other.equals(use));

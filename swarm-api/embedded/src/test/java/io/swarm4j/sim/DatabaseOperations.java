@@ -453,6 +453,11 @@ final class DatabaseOperations implements AutoCloseable {
       });
     }
     cluster.powerOn(node);
+    if (returning != null) {
+      // The swarm can avoid a former copy only once its node has reported it.
+      cluster.network().heal();
+      operator.pass(10);
+    }
   }
 
   /** Prunes at the engine's own socket, where the swarm cannot prevent it. */
@@ -539,7 +544,7 @@ final class DatabaseOperations implements AutoCloseable {
     }
     cluster.power().restore(backup);
     operator.pass(any(List.of(3, 15, 50)));
-    operator.confirmRestore(copiesOfBackup);
+    operator.confirmRestore(copiesOfBackup, !data.driverOptions().isEmpty());
   }
 
   @Override
