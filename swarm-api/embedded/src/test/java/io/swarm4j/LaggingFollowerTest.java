@@ -532,7 +532,8 @@ class LaggingFollowerTest {
     all.removeIf(object ->
         object instanceof StoredRecord record
             && record.isReserved()
-            && !RequestTable.isRequest(record));
+            && !RequestTable.isRequest(record)
+            && !record.kind().equals("swarm4j.lost-revisions"));
     return all;
   }
 

@@ -44,11 +44,11 @@ class StoredTypesTest {
    */
   private static final Map<String, String> IGNORABLE =
       Map.of(
-          "io.swarm4j.agent.protocol.ToManager$TaskReport.data",
+          "ToManager.TaskReport.data",
           "An older leader gives no permits, so the node does not wait for one.",
-          "io.swarm4j.agent.internal.VolumeNeeds.permit",
+          "VolumeNeeds.permit",
           "An older node reports no server, and needs no permit.",
-          "io.swarm4j.agent.internal.VolumeNeeds$Need.cache",
+          "VolumeNeeds.Need.cache",
           "An older node also requires the caches of a task that requires another volume.");
 
   private final Schema code = SchemaReader.read(roots());

@@ -49,9 +49,9 @@ final class VolumeGate {
   private @Nullable Runnable waiting;
   private @Nullable CompletableFuture<Void> blockedContainer;
   private Timer poll = Timer.NONE;
-  private boolean checksExistence;
+  
   private boolean starts;
-  private boolean containerChecks;
+  
   private boolean asking;
 
   /** Whether a question to the runtime has failed, or has stayed open until a poll. */
@@ -82,22 +82,22 @@ final class VolumeGate {
 
   /** Runs {@code prepare} once the container may create its volumes. */
   void beforePreparation(Container container, Runnable prepare) {
-    containerChecks =
-        container instanceof VolumeUser user
-            && user.createVolumesAfter(() -> {
+    if (container instanceof VolumeUser user) {
+      user.createVolumesAfter(() -> {
               CompletableFuture<Void> open = new CompletableFuture<>();
               loop.execute(() -> {
                 blockedContainer = open;
-                await(true, false, () -> open.complete(null));
+                await(false, () -> open.complete(null));
               });
               return open;
-            });
-    await(true, false, prepare);
+      });
+    }
+    await(false, prepare);
   }
 
   /** Runs {@code start} once the prepared task may start. */
   void beforeStart(Runnable start) {
-    await(!containerChecks || !requiredVolumes().isEmpty() || use == null, true, start);
+    await(true, start);
   }
 
   /** Notes the start of the task. Lists the volumes if its status does not say that they exist. */
@@ -128,8 +128,7 @@ final class VolumeGate {
     }
   }
 
-  private void await(boolean withExistence, boolean isStart, Runnable next) {
-    checksExistence = withExistence;
+  private void await(boolean isStart, Runnable next) {
     starts = isStart;
     located = Map.of();
     waiting = next;
@@ -168,7 +167,7 @@ final class VolumeGate {
 
   /** Checks that the leader has no objection to any local volume, and that no required one is missing. */
   private boolean hasItsVolumes() {
-    List<String> required = checksExistence ? requiredVolumes() : List.of();
+    List<String> required = requiredVolumes();
     List<String> unknown =
         Stream.concat(needs.volumes().stream().filter(need -> need.hold() != null).map(Need::name), required.stream())
             .filter(name -> !located.containsKey(name))

@@ -39,14 +39,12 @@ public interface VolumeUser {
 
   /**
    * Offers a check to a container that may create its volumes long after its preparation has begun.
+   * Such a container awaits the check each time before it creates them.
    *
    * @param check may be called from any thread. Its stage completes when the task may have its
    *     volumes, and is cancelled if the task is stopped first
-   * @return whether the container awaits the check each time before it creates its volumes
    */
-  default boolean createVolumesAfter(Supplier<CompletionStage<Void>> check) {
-    return false;
-  }
+  default void createVolumesAfter(Supplier<CompletionStage<Void>> check) {}
 
   /** Passes on how the task shares its volumes, before its start and after each change. */
   default void share(VolumeSharing sharing) {}

@@ -1053,9 +1053,8 @@ final class DockerContainer extends EngineTask
   }
 
   @Override
-  public boolean createVolumesAfter(Supplier<CompletionStage<Void>> check) {
+  public void createVolumesAfter(Supplier<CompletionStage<Void>> check) {
     volumeCheck = check;
-    return true;
   }
 
   @Override
