@@ -197,7 +197,12 @@ final class CarefulOperator {
               .toList();
       Copy copy = copies.stream().filter(rows::exists).findFirst().orElse(copies.getFirst());
       rows.write(copy, rows.content(copy));
-      accept(copy);
+      if (scope.volumes().list().stream()
+          .anyMatch(each -> each.qualifiedName().equals(copy.toString()) && sim.cluster().view().node(each.home()) == null)) {
+        accept(copy, copy); // The record belongs to the machine's removed node.
+      } else {
+        accept(copy);
+      }
     } else if (former.find()) {
       accept(new Copy(former.group(2), former.group(1)));
     } else if (message.contains("and that has no other copy")) {

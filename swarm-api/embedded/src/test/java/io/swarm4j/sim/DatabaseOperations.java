@@ -395,10 +395,19 @@ final class DatabaseOperations implements AutoCloseable {
     List<SlotKey> before = slots(name);
     boolean hasOnlyCopy =
         !mayPrefer && rows.inUse().stream().filter(copy -> copy.volume().contains("data")).count() == 1;
-    cluster.powerOff(cluster.machineOf(wanted(name).getFirst().nodeId()), false);
+    String home = cluster.machineOf(wanted(name).getFirst().nodeId());
+    cluster.powerOff(home, false);
     operator.pass(25);
     scale(name, 2);
     operator.pass(10);
+    if (chance.withProbability(0.4)) {
+      // Without the older data, the added slot remains, and the database must resume in it.
+      operator.listed().stream().filter(copy -> copy.machine().equals(home)).forEach(operator::release);
+      scale(name, 1);
+      operator.pass(10);
+      stopAndResume();
+      return;
+    }
     scale(name, 1);
     operator.pass(1);
     if (hasOnlyCopy && data.source().equals(PER_SLOT) && !slots(name).equals(before)) {

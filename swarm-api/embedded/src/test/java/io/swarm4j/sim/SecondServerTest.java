@@ -16,12 +16,14 @@ import io.swarm4j.volume.internal.ServerClaims;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a server never runs twice on its data, and that other sharing needs no label. */
+@Tag("slow")
 class SecondServerTest extends VolumeFixture {
 
   @ParameterizedTest

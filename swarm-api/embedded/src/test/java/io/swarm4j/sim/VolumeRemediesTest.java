@@ -16,12 +16,14 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskId;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that each wait for data says why, and that the remedies which it names work. */
+@Tag("slow")
 class VolumeRemediesTest extends VolumeFixture {
 
   @ParameterizedTest
