@@ -43,7 +43,7 @@ class VolumeDefectsTest extends DefectsContract {
       List.of(
           named("a released copy is used without accept", 8)
               .edit("volume.internal.HomeSearch", "if (former.isEmpty() && reserved", "former.clear(); if (former.isEmpty() && reserved"),
-          named("a service resumes in an outdated slot", 1)
+          named("a service resumes in an outdated slot", 215)
               .edit("volume.internal.LastSlots", ": List.copyOf(stop.slots())", ": List.of()"),
           named("a scale-down keeps the youngest data", 20)
               .edit("orchestrator.ReplicatedServices", "used.sort(Comparator.comparing(slot -> slot.dataSince));", ""),
@@ -62,7 +62,7 @@ class VolumeDefectsTest extends DefectsContract {
               .edit("volume.internal.VolumeFindings", "other -> !Sites.shareAll(state, other.home(), copy.home())", "other -> false"),
           named("the check of a restore omits silent nodes", 2)
               .edit("volume.internal.VolumeFindings", "node -> node.status().state() != Node.NodeState.READY", "node -> false"),
-          named("the check of a restore omits folders", 1)
+          named("the check of a restore omits folders", 17)
               .edit("volume.internal.VolumeFindings", "if (EngineVolumeNames.isFolder(copy.name()))", "if (false)"));
 
   /** Runs {@link RowsMode#OPERATIONS}. */
