@@ -107,6 +107,7 @@ final class ServerGate {
         claim.rival() != null
             && tx.task(claim.rival()) instanceof Task former
             && former.serviceId().equals(task.serviceId())
+            && !former.slot().equals(task.slot())
             && ServiceWrites.isRollingOut(service)
             && !ServiceWrites.isPaused(service)
             && OutdatedTasks.isOutdated(tx, service, task);

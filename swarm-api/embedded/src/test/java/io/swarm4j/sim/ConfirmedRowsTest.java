@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -68,5 +69,12 @@ class ConfirmedRowsTest {
       assertThat(startsOnData).isGreaterThanOrEqualTo(runs);
       assertThat(remedies).isGreaterThanOrEqualTo(runs / 10);
     }
+  }
+
+  /** Replays seeds that once revealed a bug. */
+  @ParameterizedTest(name = "{0}, seed {1}: {2}")
+  @CsvSource("OPERATIONS, 90000046, a server yielded to the finished task of its own slot")
+  void earlierFaultsStayFixed(RowsMode mode, int seed, String fault) {
+    assertThat(mode.run(seed, 1).flaws()).as(fault).isEmpty();
   }
 }
