@@ -197,12 +197,7 @@ final class CarefulOperator {
               .toList();
       Copy copy = copies.stream().filter(rows::exists).findFirst().orElse(copies.getFirst());
       rows.write(copy, rows.content(copy));
-      if (scope.volumes().list().stream()
-          .anyMatch(each -> each.qualifiedName().equals(copy.toString()) && sim.cluster().view().node(each.home()) == null)) {
-        accept(copy, copy); // The record belongs to the machine's removed node.
-      } else {
-        accept(copy);
-      }
+      accept(copy);
     } else if (former.find()) {
       accept(new Copy(former.group(2), former.group(1)));
     } else if (message.contains("and that has no other copy")) {
@@ -338,7 +333,11 @@ final class CarefulOperator {
 
   private void accept(Copy copy) {
     sim.cluster().note(copy + " is accepted");
-    scope.volumes().accept(copy.volume(), copy.machine());
+    boolean isOfRemovedNode =
+        scope.volumes().list().stream()
+            .filter(each -> each.qualifiedName().equals(copy.toString()))
+            .anyMatch(each -> sim.cluster().view().node(each.home()) == null);
+    scope.volumes().accept(isOfRemovedNode ? copy.toString() : copy.volume(), copy.machine());
     rows.accepted(copy);
   }
 
