@@ -9,7 +9,8 @@ import java.util.concurrent.CompletionStage;
  * Lists, moves and releases the named local volumes of all nodes of a swarm. Obtain an instance
  * from {@link Swarm#volumes()}.
  *
- * <p>A volume outlives its tasks and its service, and also survives scaling to zero. A task runs on the node that has its volumes, or it waits.
+ * <p>A volume outlives its tasks and its service, and also survives scaling to zero. A task runs on
+ * the node that has its volumes, or it waits.
  *
  * <pre>{@code
  * swarm.volumes().accept("data", "w2"); // The files have been copied to w2.
@@ -99,8 +100,8 @@ public interface SwarmVolumes {
 
   /**
    * Makes a node's copy of a volume the data of the volume's slots. Use this method after you have
-   * copied a volume to another node, or to choose one of several copies for the tasks that wait. Tasks that
-   * wait for the volume then start on that node. No other copy is deleted.
+   * copied a volume to another node, or to choose one of several copies for the tasks that wait.
+   * Tasks that wait for the volume then start on that node. No other copy is deleted.
    *
    * <p>The node first confirms that it has the copy, which takes up to one heartbeat.
    *
@@ -135,7 +136,8 @@ public interface SwarmVolumes {
    * Lists what an operator should check before {@linkplain #confirmRestore confirming a restore}.
    * These are the nodes that have not reported, and the volumes of which nodes have further copies.
    *
-   * @return one sentence for each finding, or an empty list if there is none or nothing is to be confirmed
+   * @return one sentence for each finding, or an empty list if there is none or nothing is to be
+   *     confirmed
    * @throws io.swarm4j.model.PermissionDeniedException if this is the view of a tenant
    * @since 0.13.0
    */
@@ -145,8 +147,8 @@ public interface SwarmVolumes {
 
   /**
    * Lets tasks start with local volumes again after a restore or a forced new cluster. The restored
-   * records may be outdated, so first {@linkplain #accept accept} the current copy of each volume that
-   * {@link #checkRestore} names. This method does nothing if nothing is to be confirmed.
+   * records may be outdated, so first {@linkplain #accept accept} the current copy of each volume
+   * that {@link #checkRestore} names. This method does nothing if nothing is to be confirmed.
    *
    * @throws io.swarm4j.model.PermissionDeniedException if this is the view of a tenant
    * @since 0.13.0

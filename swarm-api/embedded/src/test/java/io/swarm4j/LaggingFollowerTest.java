@@ -343,7 +343,9 @@ class LaggingFollowerTest {
                       Meta.NEW,
                       "data",
                       home.id(),
-                      "w1", List.of(new Volume.Claim("db", new SlotKey.Numbered(1), "data", null, "")), false)));
+                      "w1",
+                      List.of(new Volume.Claim("db", new SlotKey.Numbered(1), "data", null, "")),
+                      false)));
         };
     row("SwarmVolumes.delete", volume, s -> s.volumes().delete("data"), volume);
     row("SwarmVolumes.release", volume, s -> s.volumes().release("data"), volume);
@@ -357,11 +359,13 @@ class LaggingFollowerTest {
         });
     Payload unconfirmed = Encoded.of(LostRevisions.class, new LostRevisions(List.of(), true));
     Runnable restored =
-        () -> managers.write(tx -> {
-          StoredRecord record = StoredRecord.of(Scope.DEFAULT, "swarm4j.lost-revisions", "all", unconfirmed);
-          StoredRecord present = tx.record(record.id());
-          tx.put(present == null ? record : record.withMeta(present.meta()));
-        });
+        () ->
+            managers.write(tx -> {
+              StoredRecord record =
+                  StoredRecord.of(Scope.DEFAULT, "swarm4j.lost-revisions", "all", unconfirmed);
+              StoredRecord present = tx.record(record.id());
+              tx.put(present == null ? record : record.withMeta(present.meta()));
+            });
     row("SwarmVolumes.confirmRestore", restored, s -> s.volumes().confirmRestore(), restored);
     row("Swarm.update", s -> limitHistory(s, 7), () -> limitHistory(leader, 3));
     Runnable older =

@@ -34,9 +34,9 @@ class RestartingHomeTest {
   private static final ServiceSpec APP = ServiceSpec.of("app", "app:1");
   private static final ServiceSpec DB =
       APP.withTask(
-          APP.task()
-              .withContainer(
-                  APP.task().container().withMounts(List.of(Mount.volume("data", "/data")))))
+              APP.task()
+                  .withContainer(
+                      APP.task().container().withMounts(List.of(Mount.volume("data", "/data")))))
           .withLabel("swarm4j.moves.local-data", "prefers");
 
   private final SimulatedSwarm sim =

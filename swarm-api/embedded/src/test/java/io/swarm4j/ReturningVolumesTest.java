@@ -88,7 +88,14 @@ class ReturningVolumesTest {
 
   @Test
   void eachSlotReturnsToItsOwnMachineAlthoughTheVolumesHaveOneName() {
-    deploy(acme, db("db").withReplicas(2).withTask(db("db").task().withPlacement(db("db").task().placement().withMaxReplicasPerNode(1))));
+    deploy(
+        acme,
+        db("db")
+            .withReplicas(2)
+            .withTask(
+                db("db")
+                    .task()
+                    .withPlacement(db("db").task().placement().withMaxReplicasPerNode(1))));
     List<String> before = hosts(acme);
     assertThat(before).doesNotHaveDuplicates();
     before.forEach(this::remove);
@@ -221,7 +228,6 @@ class ReturningVolumesTest {
         .containsExactly("");
   }
 
-
   private Set<Volumes.Held> disk(String host) {
     return disks.computeIfAbsent(host, name -> new HashSet<>());
   }
@@ -250,8 +256,7 @@ class ReturningVolumesTest {
   }
 
   private static ServiceSpec db(String name) {
-    return mounting(ServiceSpec.of(name, "db"), "data")
-        .withConstraint("node.role==worker");
+    return mounting(ServiceSpec.of(name, "db"), "data").withConstraint("node.role==worker");
   }
 
   private static ServiceSpec mounting(ServiceSpec spec, String volume) {

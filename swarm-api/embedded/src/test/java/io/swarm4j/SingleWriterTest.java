@@ -366,8 +366,10 @@ class SingleWriterTest {
   @Test
   void thePlanWarnsOnlyOfAnUnfencedWriterOfASharedVolume() {
     assertThat(swarm.services().plan(plain("db", PLUGIN)).toString()).contains("may keep writing");
-    assertThat(swarm.services().plan(plain("db", BIND)).toString()).doesNotContain("may keep writing");
-    assertThat(swarm.services().plan(writer("db", PLUGIN)).toString()).doesNotContain("may keep writing");
+    assertThat(swarm.services().plan(plain("db", BIND)).toString())
+        .doesNotContain("may keep writing");
+    assertThat(swarm.services().plan(writer("db", PLUGIN)).toString())
+        .doesNotContain("may keep writing");
   }
 
   @Test
@@ -377,7 +379,6 @@ class SingleWriterTest {
     settle();
     assertThat(swarm.volumes().list()).isEmpty();
   }
-
 
   @ParameterizedTest
   @ValueSource(ints = {10, 20, 40})
@@ -393,7 +394,6 @@ class SingleWriterTest {
     running("db");
     assertThat(sim.running("standby")).isEmpty();
   }
-
 
   private static ServiceSpec onWorkers(ServiceSpec spec) {
     return spec.withConstraint("node.role==worker");

@@ -159,11 +159,18 @@ class StorageSettingsTest {
   void aJobWhoseParameterSelectsALocalVolumeRunsOnThatVolumesNode() {
     swarm.services().create(restore(Mount.volume("{{env \"DB\"}}", "/data")));
     for (String node : List.of("w1", "w2")) {
-      swarm.services().create(ServiceSpec.of("on-" + node, "db").withVolume(node, "/data").withConstraint("node.hostname==" + node));
+      swarm
+          .services()
+          .create(
+              ServiceSpec.of("on-" + node, "db")
+                  .withVolume(node, "/data")
+                  .withConstraint("node.hostname==" + node));
       sim.pass(Duration.ofMinutes(1));
       swarm.jobs().run("restore", Map.of("DB", node));
       sim.pass(Duration.ofMinutes(1));
-      assertThat(swarm.volumes().get(node).claims()).map(Volume.Claim::service).containsExactly("on-" + node, "restore");
+      assertThat(swarm.volumes().get(node).claims())
+          .map(Volume.Claim::service)
+          .containsExactly("on-" + node, "restore");
     }
   }
 }

@@ -122,7 +122,8 @@ class VolumesTest {
   @MethodSource("absences")
   void slotsReturnToTheirVolumes(Consumer<VolumesTest> absence, String policy, String volume) {
     ServiceSpec two = spec("db", volume, policy).withReplicas(2);
-    ServiceSpec db = two.withTask(two.task().withPlacement(two.task().placement().withMaxReplicasPerNode(1)));
+    ServiceSpec db =
+        two.withTask(two.task().withPlacement(two.task().placement().withMaxReplicasPerNode(1)));
     run(db);
     Map<String, String> before = places("db");
     assertThat(before.values()).doesNotHaveDuplicates();
@@ -172,7 +173,9 @@ class VolumesTest {
     change(spec("copy", "data", "prefers").withConstraint("node.hostname!=" + home));
 
     assertThat(sim.wanted("copy").getFirst().status().err())
-        .contains("volume data is on node " + home, "the constraint node.hostname!=" + home + " of service copy");
+        .contains(
+            "volume data is on node " + home,
+            "the constraint node.hostname!=" + home + " of service copy");
     assertThat(volumes.get("data").claims()).map(Object::toString).containsExactly("db.1");
   }
 
@@ -203,7 +206,9 @@ class VolumesTest {
 
     lose("removal", "w2");
 
-    assertThat(volumes.list()).map(Volume::qualifiedName).containsExactly("log@w1", "log@w2", "log@w3");
+    assertThat(volumes.list())
+        .map(Volume::qualifiedName)
+        .containsExactly("log@w1", "log@w2", "log@w3");
   }
 
   @Test
@@ -260,7 +265,6 @@ class VolumesTest {
     "halt, policy",
     "drain, policy",
     "slow drain, policy",
-    
     "halt, rollback",
     "halt, release",
     "drain, release"
@@ -276,7 +280,7 @@ class VolumesTest {
 
     switch (remedy) {
       case "policy" -> services.update("db", spec -> spec.withLabels(policy("prefers")));
-      
+
       case "rollback" -> services.rollback("db");
       default -> volumes.release("data");
     }
@@ -316,8 +320,7 @@ class VolumesTest {
 
   @ParameterizedTest(name = "{0}, {1}")
   @CsvSource({"prefers, halt", "prefers, drain", "prefers, slow drain"})
-  void aCacheThatStartsWithoutItsDataIsRecordedInTheHistory(
-      String policy, String loss) {
+  void aCacheThatStartsWithoutItsDataIsRecordedInTheHistory(String policy, String loss) {
     run(spec("db", "data", policy));
     String home = home("db");
     long before = sim.swarm.view().revision();
@@ -325,7 +328,7 @@ class VolumesTest {
     lose(loss, home);
 
     String left = "volume data stayed on node " + home;
-    
+
     assertThat(sim.swarm.history().ofTask("db.1").toString()).containsOnlyOnce(left);
     assertThat(volumes.explain("data@" + home("db")).toString()).contains("in use by db.1");
     assertThat(sim.swarm.history().at(before).volumes())

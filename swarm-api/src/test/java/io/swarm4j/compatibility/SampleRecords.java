@@ -125,7 +125,10 @@ final class SampleRecords {
     call(VolumeMarks.class, "setShared", tx, Scope.DEFAULT, "data");
     call(VolumeMarks.class, "setShared", tx, Scope.DEFAULT, "logs");
     call(VolumeMarks.class, "setFormerCopies", tx, "acme", "data");
-    ServerClaims.put(tx, new ServerClaims.Claim(task.id(), NODE, "db.1", Map.of("3f9a", "data"), List.of("kept"), false, task.id()));
+    ServerClaims.put(
+        tx,
+        new ServerClaims.Claim(
+            task.id(), NODE, "db.1", Map.of("3f9a", "data"), List.of("kept"), false, task.id()));
     TaskGrants.setAddress(tx, task, "10.0.0.7");
     TaskGrants.withhold(tx, task(writer, 2));
 
@@ -140,7 +143,7 @@ final class SampleRecords {
             withMounts("store", Mount.volume("part-{{.Task.Slot}}", "/data"))
                 .withLabel("swarm4j.moves.local-data", "requires"));
     Volume first = volume("part-1", NODE, new Volume.Claim("store", slot(1), "part-1", null, ""));
-    
+
     task(store, 1);
     task(store, 2);
     LastSlots.stopping(tx, store, store.spec());
@@ -226,7 +229,6 @@ final class SampleRecords {
   private static SlotKey slot(int number) {
     return new SlotKey.Numbered(number);
   }
-
 
   /** Calls a static method that is not visible from this package. */
   private static Object call(Class<?> owner, String name, Object... arguments) {

@@ -20,7 +20,10 @@ import java.util.stream.Collectors;
 final class SchemaChanges {
   private static final Pattern TOKEN = Pattern.compile("[\\w.\\[\\]]+|[<>,]");
 
-  /** The files of earlier releases that only repeated the swarm's own records, and are no longer read. */
+  /**
+   * The files of earlier releases that only repeated the swarm's own records, and are no longer
+   * read.
+   */
   private static final Set<String> RETIRED = Set.of("volume.ledger");
 
   private final Schema before;
@@ -42,11 +45,13 @@ final class SchemaChanges {
    */
   static List<String> breaks(Schema before, int level, Schema after) {
     SchemaChanges changes = new SchemaChanges(before, level, after);
-    before.roots().forEach((use, type) -> {
-      if (!RETIRED.contains(use)) {
-        changes.root(use, type, after.roots().get(use));
-      }
-    });
+    before
+        .roots()
+        .forEach((use, type) -> {
+          if (!RETIRED.contains(use)) {
+            changes.root(use, type, after.roots().get(use));
+          }
+        });
     return changes.breaks;
   }
 

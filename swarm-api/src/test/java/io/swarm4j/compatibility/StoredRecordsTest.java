@@ -132,7 +132,6 @@ class StoredRecordsTest {
     "attempts, IllegalStateException",
     "call., IllegalStateException",
     "horizon, IllegalStateException",
-    
     "task-grant, IllegalStateException",
     "lan-claim, InvalidSpecException",
     "storage-claim, InvalidSpecException",

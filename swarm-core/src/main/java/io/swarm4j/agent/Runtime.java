@@ -80,12 +80,12 @@ public interface Runtime extends AutoCloseable {
   }
 
   /**
-   * Lists the named local volumes of all scopes on this node. The swarm uses the list to find volumes that
-   * it has not recorded, and to notice recorded ones that are missing.
+   * Lists the named local volumes of all scopes on this node. The swarm uses the list to find
+   * volumes that it has not recorded, and to notice recorded ones that are missing.
    *
-   * <p>The agent calls this method before the node registers, and every 15 seconds afterwards.
-   * The default implementation reports the volumes from {@link #volumes()} as belonging to the
-   * default scope. If those are {@link Volumes#NONE}, every recorded volume counts as present.
+   * <p>The agent calls this method before the node registers, and every 15 seconds afterwards. The
+   * default implementation reports the volumes from {@link #volumes()} as belonging to the default
+   * scope. If those are {@link Volumes#NONE}, every recorded volume counts as present.
    *
    * @since 0.5.0
    */
@@ -93,7 +93,10 @@ public interface Runtime extends AutoCloseable {
     if (Volumes.NONE.equals(volumes())) {
       return CompletableFuture.completedFuture(RecordedVolumes.UNLISTED);
     }
-    return volumes().list().thenApply(all -> all.stream().map(volume -> new Volumes.Held(null, volume.name())).toList());
+    return volumes()
+        .list()
+        .thenApply(
+            all -> all.stream().map(volume -> new Volumes.Held(null, volume.name())).toList());
   }
 
   /**

@@ -199,7 +199,6 @@ final class TaskRun {
         shareVolumes();
         advance();
         files.refresh();
-        
       }
     } catch (RuntimeException fault) {
       // Fail only this task, so that the other assignments in the message are still applied.
@@ -279,7 +278,9 @@ final class TaskRun {
     return volumes;
   }
 
-  /** Returns the encoded description of the task's data for the leader, or null if there is none. */
+  /**
+   * Returns the encoded description of the task's data for the leader, or null if there is none.
+   */
   @Nullable Payload dataUse() {
     return volumes == null || !isLive() ? null : volumes.dataUse();
   }
@@ -740,9 +741,9 @@ final class TaskRun {
   }
 
   /**
-   * Checks whether the task may currently be writing to a local volume or a bind folder. A running task that the
-   * agent found after a restart is assumed to do so, because its mounts are unknown until the
-   * leader assigns it.
+   * Checks whether the task may currently be writing to a local volume or a bind folder. A running
+   * task that the agent found after a restart is assumed to do so, because its mounts are unknown
+   * until the leader assigns it.
    */
   boolean mayWriteLocalData() {
     return !isOver()

@@ -20,7 +20,7 @@ final class VolumeDeleter {
 
   private final Runtime runtime;
   private final Loop loop;
-  
+
   private final Set<VolumeDeletion> running = new HashSet<>();
   private final Set<VolumeDeletion> done = new LinkedHashSet<>();
 
@@ -49,7 +49,7 @@ final class VolumeDeleter {
   private void ended(VolumeDeletion order, @Nullable Throwable failure) {
     running.remove(order);
     if (failure == null) {
-      
+
       done.add(order);
     } else {
       LOG.warn("{} failed and will be retried: {}", order, failure.getMessage());

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one task from getting its volumes until they hold its data, have no former writer, and the
- * leader permits its server to run. The leader states its conditions in {@link VolumeNeeds}, and the
- * {@link RecordedVolumes} say which volumes must exist. A waiting task does not fail, so it uses no
- * restart attempt.
+ * leader permits its server to run. The leader states its conditions in {@link VolumeNeeds}, and
+ * the {@link RecordedVolumes} say which volumes must exist. A waiting task does not fail, so it
+ * uses no restart attempt.
  *
  * <p>This class is confined to the agent's loop.
  */
@@ -49,9 +49,9 @@ final class VolumeGate {
   private @Nullable Runnable waiting;
   private @Nullable CompletableFuture<Void> blockedContainer;
   private Timer poll = Timer.NONE;
-  
+
   private boolean starts;
-  
+
   private boolean asking;
 
   /** Whether a question to the runtime has failed, or has stayed open until a poll. */
@@ -84,12 +84,12 @@ final class VolumeGate {
   void beforePreparation(Container container, Runnable prepare) {
     if (container instanceof VolumeUser user) {
       user.createVolumesAfter(() -> {
-              CompletableFuture<Void> open = new CompletableFuture<>();
-              loop.execute(() -> {
-                blockedContainer = open;
-                await(false, () -> open.complete(null));
-              });
-              return open;
+        CompletableFuture<Void> open = new CompletableFuture<>();
+        loop.execute(() -> {
+          blockedContainer = open;
+          await(false, () -> open.complete(null));
+        });
+        return open;
       });
     }
     await(false, prepare);
@@ -103,22 +103,25 @@ final class VolumeGate {
   /** Notes the start of the task. Lists the volumes if its status does not say that they exist. */
   void started(ContainerStatus status) {
     needs.volumes().forEach(need -> agent.volumes().records().setGivenUp(key(need.name()), false));
-    if (status.localVolumes() == null && !needs.volumes().stream().allMatch(need -> mustExist(need.name()))) {
+    if (status.localVolumes() == null
+        && !needs.volumes().stream().allMatch(need -> mustExist(need.name()))) {
       var _ = agent.volumes().list();
     }
   }
 
   /** Reports the data of an adopted container, which needs no permit because it runs already. */
   void adopted(VolumeUser container) {
-    container.dataUse().whenCompleteAsync(
-        (found, failure) -> {
-          if (failure == null) {
-            described(found);
-          } else if (run.isLive()) {
-            poll = loop.schedule(POLL, () -> adopted(container));
-          }
-        },
-        loop);
+    container
+        .dataUse()
+        .whenCompleteAsync(
+            (found, failure) -> {
+              if (failure == null) {
+                described(found);
+              } else if (run.isLive()) {
+                poll = loop.schedule(POLL, () -> adopted(container));
+              }
+            },
+            loop);
   }
 
   private void described(DataUse found) {
@@ -150,11 +153,16 @@ final class VolumeGate {
       }
       return;
     }
-    if (!(hasItsVolumes() && needs.volumes().stream().allMatch(this::hasNoFormerWriter) && (!starts || isPermitted()))) {
-      poll = loop.schedule(POLL, () -> {
-        overdue |= asking;
-        checkAfresh();
-      });
+    if (!(hasItsVolumes()
+        && needs.volumes().stream().allMatch(this::hasNoFormerWriter)
+        && (!starts || isPermitted()))) {
+      poll =
+          loop.schedule(
+              POLL,
+              () -> {
+                overdue |= asking;
+                checkAfresh();
+              });
       return;
     }
     waiting = null;
@@ -165,20 +173,32 @@ final class VolumeGate {
     run.attempt(next);
   }
 
-  /** Checks that the leader has no objection to any local volume, and that no required one is missing. */
+  /**
+   * Checks that the leader has no objection to any local volume, and that no required one is
+   * missing.
+   */
   private boolean hasItsVolumes() {
     List<String> required = requiredVolumes();
     List<String> unknown =
-        Stream.concat(needs.volumes().stream().filter(need -> need.hold() != null).map(Need::name), required.stream())
+        Stream.concat(
+                needs.volumes().stream().filter(need -> need.hold() != null).map(Need::name),
+                required.stream())
             .filter(name -> !located.containsKey(name))
             .distinct()
             .toList();
-    if (!unknown.isEmpty() && !ask(() -> locate(unknown), found -> {
-      found.putAll(located);
-      located = found;
-    })) {
+    if (!unknown.isEmpty()
+        && !ask(
+            () -> locate(unknown),
+            found -> {
+              found.putAll(located);
+              located = found;
+            })) {
       String name = unknown.getFirst();
-      return overdue && waitFor(name, DataRemedies.noun(name) + " cannot be checked, because the node's engine does not answer; repair that engine");
+      return overdue
+          && waitFor(
+              name,
+              DataRemedies.noun(name)
+                  + " cannot be checked, because the node's engine does not answer; repair that engine");
     }
     for (Need need : needs.volumes()) {
       VolumeNeeds.Hold hold = need.hold();
@@ -191,14 +211,18 @@ final class VolumeGate {
         if (!reported) {
           agent.volumes().report(); // The leader learns of the loss from the list.
         }
-        return waitFor(name, DataRemedies.missing(run.assignment().task().scope(), name, agent.runtime().describe().hostname()));
+        return waitFor(
+            name,
+            DataRemedies.missing(
+                run.assignment().task().scope(), name, agent.runtime().describe().hostname()));
       }
     }
     return true;
   }
 
   private List<String> requiredVolumes() {
-    Stream<String> named = needs.volumes().stream().filter(need -> needs.required() && !need.cache()).map(Need::name);
+    Stream<String> named =
+        needs.volumes().stream().filter(need -> needs.required() && !need.cache()).map(Need::name);
     Stream<String> kept =
         Stream.ofNullable(use)
             .flatMap(known -> known.data().stream())
@@ -221,11 +245,13 @@ final class VolumeGate {
               ? user.locate(name).toCompletableFuture()
               : CompletableFuture.completedFuture(Location.UNKNOWN));
     }
-    CompletableFuture<Void> all = CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new));
+    CompletableFuture<Void> all =
+        CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new));
     Function<@Nullable Void, CompletableFuture<Boolean>> listIfNeeded =
-        _ -> answers.values().stream().anyMatch(answer -> answer.join() == Location.UNKNOWN)
-            ? agent.volumes().list()
-            : CompletableFuture.completedFuture(true);
+        _ ->
+            answers.values().stream().anyMatch(answer -> answer.join() == Location.UNKNOWN)
+                ? agent.volumes().list()
+                : CompletableFuture.completedFuture(true);
     return (all.isDone() ? all.thenCompose(listIfNeeded) : all.thenComposeAsync(listIfNeeded, loop))
         .thenApply(listed -> {
           if (!listed) {
@@ -246,7 +272,9 @@ final class VolumeGate {
     for (TaskId id : need.formerWriters()) {
       TaskRun writer = agent.run(id);
       if (writer != null && writer.isLive() && writer.container() instanceof VolumeUser) {
-        if (report(new Reason.AwaitingPredecessor(id), "waiting for a stopping task that writes to volume " + need.name())) {
+        if (report(
+            new Reason.AwaitingPredecessor(id),
+            "waiting for a stopping task that writes to volume " + need.name())) {
           writer.over().thenRunAsync(this::checkAfresh, loop);
         }
         return false;
@@ -255,9 +283,14 @@ final class VolumeGate {
     return true;
   }
 
-  /** Reports the task's data to the leader, and checks whether the leader has answered with a permit. */
+  /**
+   * Reports the task's data to the leader, and checks whether the leader has answered with a
+   * permit.
+   */
   private boolean isPermitted() {
-    if (use == null && run.container() instanceof VolumeUser user && !ask(user::dataUse, this::described)) {
+    if (use == null
+        && run.container() instanceof VolumeUser user
+        && !ask(user::dataUse, this::described)) {
       return false;
     }
     VolumeNeeds.Permit permit = needs.permit();
@@ -286,16 +319,17 @@ final class VolumeGate {
       return true;
     }
     asking = true;
-    var _ = answer.whenCompleteAsync(
-        (value, failure) -> {
-          asking = false;
-          overdue = failure != null;
-          if (failure == null) {
-            answered.accept(value);
-            check();
-          }
-        },
-        loop);
+    var _ =
+        answer.whenCompleteAsync(
+            (value, failure) -> {
+              asking = false;
+              overdue = failure != null;
+              if (failure == null) {
+                answered.accept(value);
+                check();
+              }
+            },
+            loop);
     return false;
   }
 

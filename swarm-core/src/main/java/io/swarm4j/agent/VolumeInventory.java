@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists the volumes on a node periodically and on request, compares them with the records, and tracks
- * whether the leader has received the latest list. This class is confined to the agent's loop.
+ * Lists the volumes on a node periodically and on request, compares them with the records, and
+ * tracks whether the leader has received the latest list. This class is confined to the agent's
+ * loop.
  */
 final class VolumeInventory {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeInventory.class);
@@ -61,7 +62,9 @@ final class VolumeInventory {
   private @Nullable VolumeReport sentReport;
   private @Nullable VolumeReport confirmedReport;
 
-  /** Creates an inventory that runs {@code heartbeat} when the leader should get its list at once. */
+  /**
+   * Creates an inventory that runs {@code heartbeat} when the leader should get its list at once.
+   */
   VolumeInventory(Runtime runtime, Loop loop, Runnable heartbeat) {
     this.heartbeat = heartbeat;
     this.runtime = runtime;
@@ -94,10 +97,13 @@ final class VolumeInventory {
     return records;
   }
 
-
-  /** Checks whether the latest listing has a volume. One that no listing can show counts as present. */
+  /**
+   * Checks whether the latest listing has a volume. One that no listing can show counts as present.
+   */
   boolean holds(Volumes.Held volume) {
-    return unlisted || EngineVolumeNames.isFolder(volume.name()) || (held != null && held.contains(volume));
+    return unlisted
+        || EngineVolumeNames.isFolder(volume.name())
+        || (held != null && held.contains(volume));
   }
 
   /** Takes over the leader's manifest. */
@@ -117,7 +123,9 @@ final class VolumeInventory {
     }
   }
 
-  /** Lists the volumes and sends the result at once, because a task or a user may be waiting for it. */
+  /**
+   * Lists the volumes and sends the result at once, because a task or a user may be waiting for it.
+   */
   void report() {
     var _ = list().thenRun(heartbeat);
   }
@@ -162,9 +170,8 @@ final class VolumeInventory {
   private void listed(List<Volumes.Held> volumes, List<VolumeManifest.Probe> asked) {
     held = new HashSet<>(volumes);
     unlisted = RecordedVolumes.isUnlisted(volumes);
-    answers = asked.stream()
-            .map(probe -> new VolumeReport.Answer(probe, holds(probe.volume())))
-            .toList();
+    answers =
+        asked.stream().map(probe -> new VolumeReport.Answer(probe, holds(probe.volume()))).toList();
     latest =
         volumes.stream()
             .distinct()
@@ -177,11 +184,13 @@ final class VolumeInventory {
             .toList();
   }
 
-
   /** Returns the encoded {@link VolumeReport} for a heartbeat, or null if the leader has it. */
   @Nullable Payload reportForHeartbeat() {
     VolumeReport report =
-        new VolumeReport(null, held == null || unlisted ? List.of() : records.sightings(held, listingMark), answers);
+        new VolumeReport(
+            null,
+            held == null || unlisted ? List.of() : records.sightings(held, listingMark),
+            answers);
     sentReport = report;
     return report.equals(confirmedReport) ? null : Encoded.of(VolumeReport.class, report);
   }

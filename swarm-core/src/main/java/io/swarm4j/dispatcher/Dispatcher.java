@@ -69,7 +69,7 @@ public final class Dispatcher implements Reconciler {
   private final Leases leases;
   private final ClockVotes clocks;
   private final AssignmentRouter router;
-  
+
   private @Nullable UsageHandover handover;
   private @Nullable ControlLoop controlLoop;
   private @Nullable Control control;
@@ -310,7 +310,7 @@ public final class Dispatcher implements Reconciler {
     }
     StorageFencing.registered(
         tx, node, ready, register.inventory() == null ? List.of() : register.inventory().tasks());
-    
+
     if (register.volumes() != null) {
       UnrecordedVolumes.report(tx, node.id(), register.volumes());
     }
@@ -380,12 +380,11 @@ public final class Dispatcher implements Reconciler {
     handover = new UsageHandover(loop, Objects.requireNonNull(controlLoop), streams, ledger);
     ledger.begin(newControl, tx);
     TaskGrants.tidy(tx);
-    
+
     StorageClaims.releaseRemovedNodes(tx);
     LanClaims.releaseRemovedNodes(tx);
     leases.begin(newControl, controlLoop, fencing(newControl, tx), tx);
     liveness.begin(newControl, Objects.requireNonNull(controlLoop), tx);
-    
   }
 
   /** Returns the manager's fencing, or one that waits for a leader with a fence command. */
@@ -415,7 +414,7 @@ public final class Dispatcher implements Reconciler {
     }
     TaskGrants.follow(changes, tx);
     liveness.markUnknown(tx);
-    
+
     ledger.reconcile(changes, tx);
   }
 

@@ -612,7 +612,6 @@ final class NodeLiveness {
     }
   }
 
-
   /**
    * Sets the state of the nodes that were connected to the previous leader to {@code UNKNOWN}. If
    * {@code tx} reaches its size limit first, this method requests another transaction for the

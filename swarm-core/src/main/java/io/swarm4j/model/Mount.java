@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * swarm.services().apply(db);
  * }</pre>
  *
- * <p>A named local volume keeps its data on one node, and later tasks run on that node or wait. See {@code docs/volumes.md} in the manual.
+ * <p>A named local volume keeps its data on one node, and later tasks run on that node or wait. See
+ * {@code docs/volumes.md} in the manual.
  *
  * @param type the kind of mount; null means {@link MountType#VOLUME}
  * @param source the host path of a bind mount or the name of a volume, or null for a tmpfs or an

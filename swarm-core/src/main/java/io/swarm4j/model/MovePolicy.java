@@ -78,8 +78,8 @@ public record MovePolicy(
    */
   public enum LocalData {
     /**
-     * The volumes are caches. The task runs on their node if possible, and otherwise starts on another
-     * node without the data. This has no effect on a volume that another service requires.
+     * The volumes are caches. The task runs on their node if possible, and otherwise starts on
+     * another node without the data. This has no effect on a volume that another service requires.
      */
     PREFERS,
     /**

@@ -2,8 +2,8 @@ package io.swarm4j.model;
 
 /**
  * A condition that the doctor reports although it is no fault of the swarm, such as a port that is
- * closed for IPv6. A notice stops no task, and does not make a diagnosis unhealthy. The
- * doctor repeats the notice for as long as the condition lasts.
+ * closed for IPv6. A notice stops no task, and does not make a diagnosis unhealthy. The doctor
+ * repeats the notice for as long as the condition lasts.
  *
  * <pre>{@code
  * swarm.doctor().check().stream()
@@ -28,7 +28,6 @@ public record Notice(Kind kind, String subject, String text, String remedy) {
    * @since 0.11.0
    */
   public enum Kind {
-    
 
     /**
      * A published port is bound to an IPv6 address, on which the kernel's data plane does not open

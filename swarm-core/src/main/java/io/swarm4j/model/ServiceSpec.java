@@ -635,8 +635,8 @@ public record ServiceSpec(
   }
 
   /**
-   * Returns a copy of this spec whose tasks mount a named volume. The volume is created for the first
-   * task, and later tasks run on its node or wait. See {@code docs/volumes.md} in the manual.
+   * Returns a copy of this spec whose tasks mount a named volume. The volume is created for the
+   * first task, and later tasks run on its node or wait. See {@code docs/volumes.md} in the manual.
    *
    * @param volume the name of the volume
    * @param target the absolute path inside the task; an earlier mount at this path is replaced
@@ -649,10 +649,10 @@ public record ServiceSpec(
   }
 
   /**
-   * Returns a copy of this spec whose label {@code swarm4j.moves.local-data} is {@code requires}. Tasks
-   * wait for their named volumes without that label too. It also ties them to their writable bind
-   * folders, and makes them wait for the same program in containers that the swarm does not manage.
-   * See {@code docs/volumes.md#a-second-writer} in the manual.
+   * Returns a copy of this spec whose label {@code swarm4j.moves.local-data} is {@code requires}.
+   * Tasks wait for their named volumes without that label too. It also ties them to their writable
+   * bind folders, and makes them wait for the same program in containers that the swarm does not
+   * manage. See {@code docs/volumes.md#a-second-writer} in the manual.
    *
    * @return the changed spec
    * @since 0.12.0

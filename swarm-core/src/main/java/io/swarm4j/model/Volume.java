@@ -4,17 +4,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record of a named local volume or of a bind folder on its home node. The swarm makes it when the
- * first task that mounts the name is told to start, and keeps it until it is released. As in Docker, volumes of the same name on different
- * nodes are different volumes.
+ * The record of a named local volume or of a bind folder on its home node. The swarm makes it when
+ * the first task that mounts the name is told to start, and keeps it until it is released. As in
+ * Docker, volumes of the same name on different nodes are different volumes.
  *
  * @param id its identity
  * @param meta version and times
  * @param name its name, with placeholders filled in
  * @param home the node that has its data; it may have been removed since
  * @param hostname host name of that node
- * @param claims the slots whose data it holds; empty for a former copy. The list omits further slots of its services once it has 100 entries
- * @param awaited true only in a record of 0.12.0 or earlier whose home a recovery has removed. This has no effect
+ * @param claims the slots whose data it holds; empty for a former copy. The list omits further
+ *     slots of its services once it has 100 entries
+ * @param awaited true only in a record of 0.12.0 or earlier whose home a recovery has removed. This
+ *     has no effect
  * @since 0.3.0
  */
 public record Volume(

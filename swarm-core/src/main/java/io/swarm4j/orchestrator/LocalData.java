@@ -2,9 +2,7 @@ package io.swarm4j.orchestrator;
 
 import io.swarm4j.model.Internal;
 
-/**
- * Connects the orchestrator to the records of local volumes.
- */
+/** Connects the orchestrator to the records of local volumes. */
 @Internal
 public final class LocalData {
   private LocalData() {}
@@ -16,8 +14,4 @@ public final class LocalData {
   public static Reconciler keeper(RestartSupervisor restarts) {
     return new VolumeKeeper(restarts);
   }
-
-
-
-
 }

@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  * must leave their node.
  *
  * <p>Slots are numbered from 1, and persist when their tasks are replaced. A new slot takes the
- * lowest free number, unless the service resumes its {@link LastSlots}. On scale-down, the slots with the youngest data of their own are removed first, then slots with a broken task, then slots whose task
- * has not started, and then slots on the nodes with the most tasks of the service.
+ * lowest free number, unless the service resumes its {@link LastSlots}. On scale-down, the slots
+ * with the youngest data of their own are removed first, then slots with a broken task, then slots
+ * whose task has not started, and then slots on the nodes with the most tasks of the service.
  *
  * <p>A large change may not fit into one transaction, so this class keeps a plan of the remaining
  * work for each service. It runs on the leader's loop as part of {@link ServiceOrchestrator}.
@@ -160,7 +161,7 @@ final class ReplicatedServices {
             unused,
             used.isEmpty() ? LastSlots.toResume(tx, service) : List.of(),
             replicas);
-    
+
     unused.forEach(slot -> plan.drops.add(new Drop(slot, "slot no longer in use")));
     return plan;
   }
@@ -225,7 +226,8 @@ final class ReplicatedServices {
   /**
    * Sorts {@code used} so that the slots to remove come last, and returns a view of those slots.
    */
-  private static List<UsedSlot> surplus(State state, Service service, List<UsedSlot> used, int replicas) {
+  private static List<UsedSlot> surplus(
+      State state, Service service, List<UsedSlot> used, int replicas) {
     used.sort(
         Comparator.comparingInt((UsedSlot slot) -> health(slot.occupant))
             .thenComparingInt(slot -> slot.number));

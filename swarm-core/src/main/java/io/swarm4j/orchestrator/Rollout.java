@@ -515,7 +515,9 @@ final class Rollout {
     }
     NodeId preferred = home.kind() == Home.Kind.NEW ? null : home.preferred();
     Node withData = preferred == null ? null : tx.node(preferred);
-    if (withData != null && DataPolicies.isExpectedBack(withData, present.spec()) && restarts.placements().allows(present.spec(), withData)) {
+    if (withData != null
+        && DataPolicies.isExpectedBack(withData, present.spec())
+        && restarts.placements().allows(present.spec(), withData)) {
       return false;
     }
     if (withData != null
@@ -551,7 +553,8 @@ final class Rollout {
    */
   private @Nullable Task beginInPlace(Transaction tx, Service present, List<Task> serving) {
     NodeId own = nodeWithRoomAfter(tx, present, serving);
-    return own == null || !Home.of(tx, present, present.spec(), serving.getFirst().slot()).admits(own)
+    return own == null
+            || !Home.of(tx, present, present.spec(), serving.getFirst().slot()).admits(own)
         ? null
         : restarts.succeed(tx, present, serving, takeover(serving, UpdateOrder.STOP_FIRST), own);
   }

@@ -66,8 +66,12 @@ final class ServerGate {
   private void index(TaskId task, @Nullable Claim claim) {
     Claim former = claim == null ? claims.remove(task) : claims.put(task, claim);
     if (former != null) {
-      former.places().keySet().forEach(place ->
-          holders.computeIfPresent(place, (_, tasks) -> tasks.remove(task) && tasks.isEmpty() ? null : tasks));
+      former
+          .places()
+          .keySet()
+          .forEach(place ->
+              holders.computeIfPresent(
+                  place, (_, tasks) -> tasks.remove(task) && tasks.isEmpty() ? null : tasks));
     }
     if (claim != null && !claim.granted()) {
       waiting.add(task);
@@ -75,14 +79,20 @@ final class ServerGate {
     }
     waiting.remove(task);
     if (claim != null) {
-      claim.places().keySet().forEach(place -> holders.computeIfAbsent(place, _ -> new LinkedHashSet<>()).add(task));
+      claim
+          .places()
+          .keySet()
+          .forEach(place -> holders.computeIfAbsent(place, _ -> new LinkedHashSet<>()).add(task));
     }
   }
 
   /** Ends a claim whose task is known not to run, and never will. */
   private void endIfOver(Transaction tx, TaskId id, @Nullable Task task) {
     Claim claim = Objects.requireNonNull(claims.get(id));
-    boolean ended = task != null && task.state().isTerminal() && (task.state() != TaskState.ORPHANED || isFenced(tx, task));
+    boolean ended =
+        task != null
+            && task.state().isTerminal()
+            && (task.state() != TaskState.ORPHANED || isFenced(tx, task));
     if (ended || tx.node(claim.node()) == null) {
       ServerClaims.end(tx, id);
     }
@@ -96,12 +106,19 @@ final class ServerGate {
     Claim claim = ServerClaims.of(tx, id);
     Task task = tx.task(id);
     Service service = task == null ? null : tx.service(task.serviceId());
-    if (claim == null || claim.granted() || task == null || service == null || !task.isDesiredAlive()) {
+    if (claim == null
+        || claim.granted()
+        || task == null
+        || service == null
+        || !task.isDesiredAlive()) {
       return;
     }
     TaskId rival = VolumeSharing.isDeclared(service.spec()) ? null : rival(tx, claim);
     // A single writer has its lease, which outlasts a restore.
-    boolean unconfirmed = !claim.places().isEmpty() && !tx.specOf(task).isFenced() && LostRevisions.of(tx).unconfirmed();
+    boolean unconfirmed =
+        !claim.places().isEmpty()
+            && !tx.specOf(task).isFenced()
+            && LostRevisions.of(tx).unconfirmed();
     // A replica that has waited must not take the data between the two tasks of an updated slot.
     boolean yields =
         claim.rival() != null

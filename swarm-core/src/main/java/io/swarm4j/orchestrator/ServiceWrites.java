@@ -57,8 +57,8 @@ public final class ServiceWrites {
 
   /**
    * Updates a service to a new spec. An equal spec changes nothing, except that it resumes a
-   * roll-out that was paused by a failure. A change of the update or rollback policy, or of the label
-   * for multiple writers, also resumes such a roll-out.
+   * roll-out that was paused by a failure. A change of the update or rollback policy, or of the
+   * label for multiple writers, also resumes such a roll-out.
    *
    * @return the stored service
    */

@@ -170,7 +170,8 @@ public final class Takeovers {
     if (earlier.isEmpty() || isHeldUp(tx, next, takeover) || delay(tx, next, takeover, earlier)) {
       return;
     }
-    if (!runsBeside(tx, next, takeover) && (takeover.isMove() || Dependencies.unmet(tx, next) != null)) {
+    if (!runsBeside(tx, next, takeover)
+        && (takeover.isMove() || Dependencies.unmet(tx, next) != null)) {
       prepared.computeIfAbsent(next.serviceId(), any -> new LinkedHashSet<>()).add(next.id());
     } else {
       takeOver(tx, takeover, earlier);
@@ -227,7 +228,8 @@ public final class Takeovers {
    * because the old task's node was lost.
    */
   private static boolean runsBeside(State state, Task next, Takeover takeover) {
-    return (takeover.startsFirst() || next.desiredState() != TaskState.READY) && !awaitsPredecessor(state, next);
+    return (takeover.startsFirst() || next.desiredState() != TaskState.READY)
+        && !awaitsPredecessor(state, next);
   }
 
   /**

@@ -230,12 +230,16 @@ public final class Updater implements Reconciler {
     }
   }
 
-  /** Checks a roll-out again if a node has found that its task shares a server's data, or may do so. */
+  /**
+   * Checks a roll-out again if a node has found that its task shares a server's data, or may do so.
+   */
   private void claimChanged(Transaction tx, Change change) {
     ServerClaims.Claim claim = Objects.requireNonNull(ServerClaims.in(change.after()));
     Task task = tx.task(claim.task());
     boolean adopted = change.before() == null && claim.granted();
-    if (task != null && rollouts.get(task.serviceId()) != null && (adopted || claim.rival() != null)) {
+    if (task != null
+        && rollouts.get(task.serviceId()) != null
+        && (adopted || claim.rival() != null)) {
       changedServices.add(task.serviceId());
     }
   }
@@ -294,7 +298,9 @@ public final class Updater implements Reconciler {
           tx,
           Objects.requireNonNull(tx.service(service.id())),
           rollback ? State.ROLLBACK_PAUSED : State.PAUSED,
-          (rollback ? "rollback" : "update") + " paused, because a new task would wait for another replica: " + sharing);
+          (rollback ? "rollback" : "update")
+              + " paused, because a new task would wait for another replica: "
+              + sharing);
       return;
     }
     String obstacle = obstacle(tx, service);
@@ -623,8 +629,7 @@ public final class Updater implements Reconciler {
         recordWaitReason(tx, service, "node " + restarting.hostname() + " is restarting");
       } else if (service != null) {
         List<SlotKey> full = slots.stream().filter(slot -> !isLeft(tx, service, slot)).toList();
-        recordWaitReason(
-            tx, service, full.isEmpty() ? "" : obstacleOf(tx, service, full));
+        recordWaitReason(tx, service, full.isEmpty() ? "" : obstacleOf(tx, service, full));
       }
     }
 

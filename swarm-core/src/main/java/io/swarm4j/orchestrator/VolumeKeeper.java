@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  * {@link ServerGate}. It runs on the leader's loop.
  */
 final class VolumeKeeper implements Reconciler {
-  private static final Reason MISPLACED = new Reason.Stopped("the task's data requires another node");
+  private static final Reason MISPLACED =
+      new Reason.Stopped("the task's data requires another node");
 
   private final RestartSupervisor restarts;
   private final ServerGate servers = new ServerGate();
@@ -91,7 +92,7 @@ final class VolumeKeeper implements Reconciler {
 
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
-    
+
     boolean released = false;
     for (Change change : changes) {
       JoinOrder.follow(tx, change);
@@ -107,7 +108,7 @@ final class VolumeKeeper implements Reconciler {
         VolumeMarks.scopeRemoved(tx, scope.name());
       } else if (changesPolicy(change)) {
         tx.services().forEach(service -> VolumeCopies.followPolicy(tx, service));
-        } else if (change.after() == null && change.before() instanceof Volume volume) {
+      } else if (change.after() == null && change.before() instanceof Volume volume) {
         VolumeCopies.forgetIfReleased(tx, volume.id());
         released = true;
       }
@@ -136,7 +137,8 @@ final class VolumeKeeper implements Reconciler {
             && !Objects.equals(former.policy(), scope.policy()));
   }
 
-  private void serviceChanged(Transaction tx, @Nullable Service before, Service service, boolean deleted) {
+  private void serviceChanged(
+      Transaction tx, @Nullable Service before, Service service, boolean deleted) {
     if (deleted) {
       services.remove(service.id());
     }
@@ -150,10 +152,10 @@ final class VolumeKeeper implements Reconciler {
     if (before == null || !before.spec().labels().equals(service.spec().labels())) {
       VolumeCopies.followPolicy(tx, service);
     }
-    
   }
 
-  private static void nodeChanged(Transaction tx, @Nullable Node before, Node node, boolean deleted) {
+  private static void nodeChanged(
+      Transaction tx, @Nullable Node before, Node node, boolean deleted) {
     if (deleted) {
       UnrecordedVolumes.nodeRemoved(tx, node);
       VolumeClaims.nodeRemoved(tx, node);
@@ -179,7 +181,8 @@ final class VolumeKeeper implements Reconciler {
       return;
     }
     if (task.status().container() != null && before.status().container() == null) {
-      VolumeClaims.started(tx, Objects.requireNonNullElse(tx.task(task.id()), task), before.meta().version());
+      VolumeClaims.started(
+          tx, Objects.requireNonNullElse(tx.task(task.id()), task), before.meta().version());
     } else if (task.state() == TaskState.REJECTED && before.state() != TaskState.REJECTED) {
       VolumeClaims.withdraw(tx, task, true);
     }
@@ -205,10 +208,15 @@ final class VolumeKeeper implements Reconciler {
 
   /** Checks whether a task has a node, and is wanted but has not started. */
   private static boolean isUnstarted(Task task) {
-    return task.isDesiredAlive() && task.nodeId() != null && task.state().isBefore(TaskState.STARTING);
+    return task.isDesiredAlive()
+        && task.nodeId() != null
+        && task.state().isBefore(TaskState.STARTING);
   }
 
-  /** Records the volumes of a task that is told to start, or replaces the task if it needs another node. */
+  /**
+   * Records the volumes of a task that is told to start, or replaces the task if it needs another
+   * node.
+   */
   private void check(Transaction tx, TaskId id) {
     Task task = tx.task(id);
     Service service = task == null ? null : tx.service(task.serviceId());
@@ -225,9 +233,12 @@ final class VolumeKeeper implements Reconciler {
     // A change of the constraints replaces no task whose node satisfies the new ones.
     boolean mayLeave =
         !home.isUndecided()
-            || (!OutdatedTasks.isOutdated(tx, service, task) && !Home.of(tx, service, service.forSlot(task.slot()).spec(), task.slot()).isUndecided());
+            || (!OutdatedTasks.isOutdated(tx, service, task)
+                && !Home.of(tx, service, service.forSlot(task.slot()).spec(), task.slot())
+                    .isUndecided());
     boolean misplaced = !home.admits(node) && mayLeave;
-    if (task.slot() instanceof SlotKey.Numbered && (misplaced || (!node.equals(home.onlyNode()) && isStuck(tx, task)))) {
+    if (task.slot() instanceof SlotKey.Numbered
+        && (misplaced || (!node.equals(home.onlyNode()) && isStuck(tx, task)))) {
       restarts.restart(tx, service, task, MISPLACED, "");
     }
   }
@@ -240,9 +251,12 @@ final class VolumeKeeper implements Reconciler {
     Takeover takeover = task.takeover();
     boolean inPlace =
         takeover != null
-            && (takeover.cause() == Takeover.Cause.UPDATE || takeover.cause() == Takeover.Cause.REBALANCE)
+            && (takeover.cause() == Takeover.Cause.UPDATE
+                || takeover.cause() == Takeover.Cause.REBALANCE)
             && !Takeovers.predecessors(state, task).isEmpty();
-    return task.status().reason() instanceof Reason.NoSuitableNode && !inPlace && !WorkerLabels.isWorker(state.specOf(task));
+    return task.status().reason() instanceof Reason.NoSuitableNode
+        && !inPlace
+        && !WorkerLabels.isWorker(state.specOf(task));
   }
 
   @Override

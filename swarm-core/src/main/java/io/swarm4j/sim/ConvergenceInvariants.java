@@ -159,7 +159,9 @@ final class ConvergenceInvariants {
     // A task that has run under a changed placement counts as outdated once its node is removed.
     List<Task> tasks =
         view.tasksOf(service.id()).stream()
-            .filter(task -> !OutdatedTasks.isOutdated(view, service, task) || (task.state() == TaskState.ORPHANED && task.nodeId() == null))
+            .filter(task ->
+                !OutdatedTasks.isOutdated(view, service, task)
+                    || (task.state() == TaskState.ORPHANED && task.nodeId() == null))
             .toList();
     if (tasks.stream().anyMatch(Task::isDesiredAlive)
         && tasks.stream().allMatch(task -> task.status().container() == null)) {

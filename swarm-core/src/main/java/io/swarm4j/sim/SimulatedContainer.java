@@ -245,21 +245,29 @@ class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser {
             .withLocalVolumes(localVolumes()));
   }
 
-  /** Returns the targets of the local volumes, if the machine has a disk or the task is a single writer. */
+  /**
+   * Returns the targets of the local volumes, if the machine has a disk or the task is a single
+   * writer.
+   */
   private @Nullable List<String> localVolumes() {
     List<Mount> mounts = context.service().task().container().mounts();
     boolean single = FenceLabels.isSingleWriter(context.service());
     return single || (runtime.disk() != null && mounts.stream().anyMatch(Mount::isLocalData))
         ? mounts.stream()
-            .filter(mount -> mount.isLocalData() && (single ? mount.driverOptions().isEmpty() : !isShared(mount)))
+            .filter(mount ->
+                mount.isLocalData()
+                    && (single ? mount.driverOptions().isEmpty() : !isShared(mount)))
             .map(Mount::target)
             .toList()
         : null;
   }
 
-  /** Treats the volumes of plugins and of network file systems as shared, and all folders as local. */
+  /**
+   * Treats the volumes of plugins and of network file systems as shared, and all folders as local.
+   */
   private static boolean isShared(Mount mount) {
-    return mount.type() == Mount.MountType.VOLUME && (!mount.isLocalData() || SharedStorage.isNetworkVolume(mount));
+    return mount.type() == Mount.MountType.VOLUME
+        && (!mount.isLocalData() || SharedStorage.isNetworkVolume(mount));
   }
 
   /**
@@ -496,7 +504,9 @@ class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser {
     if (disk == null) {
       return VolumeUser.super.locate(source);
     }
-    boolean exists = EngineVolumeNames.isFolder(source) || disk.volumes.containsKey(new Volumes.Held(context.scope(), source));
+    boolean exists =
+        EngineVolumeNames.isFolder(source)
+            || disk.volumes.containsKey(new Volumes.Held(context.scope(), source));
     return CompletableFuture.completedFuture(exists ? Location.LOCAL : Location.ABSENT);
   }
 
@@ -509,7 +519,8 @@ class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser {
             ? DataUse.NONE
             : DataUse.of(
                 context.service(),
-                DataUse.program(spec.command(), spec.args(), List.of(ImageNames.repository(spec.image()))),
+                DataUse.program(
+                    spec.command(), spec.args(), List.of(ImageNames.repository(spec.image()))),
                 behaviour.volumes(),
                 SimulatedContainer::isShared));
   }

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedDisk {
   final Map<Held, Set<Integer>> volumes = new LinkedHashMap<>();
 
-
   /** Creates the volumes of a task that do not exist yet, as an engine does. */
   void provide(TaskContext task) {
     mountedBy(task).forEach(volume -> volumes.putIfAbsent(volume, new TreeSet<>()));

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param unhealthyAfter how long after the start a task's health probes begin to fail, or null if
  *     they never do
  * @param health the health check that the image defines, or null for none
- * @param volumes the paths that the image declares as a {@code VOLUME}, as the image of a database does
+ * @param volumes the paths that the image declares as a {@code VOLUME}, as the image of a database
+ *     does
  */
 @RecordBuilder
 public record SimulatedImage(

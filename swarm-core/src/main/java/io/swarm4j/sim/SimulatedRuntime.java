@@ -329,7 +329,6 @@ public final class SimulatedRuntime implements Runtime {
     return disk;
   }
 
-
   void provideVolumes(TaskContext task) {
     if (disk != null) {
       disk.provide(task);

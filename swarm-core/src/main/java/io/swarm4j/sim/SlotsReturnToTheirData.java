@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This invariant keeps its own record of where tasks ran. It reads the swarm's volume objects
  * only to learn when a user has made the swarm forget a volume's location, or has accepted another
- * copy. 
+ * copy.
  */
 final class SlotsReturnToTheirData implements Invariant {
   /**
@@ -81,7 +81,7 @@ final class SlotsReturnToTheirData implements Invariant {
   private static boolean isChosen(Commit commit, Volume volume) {
     CopyFacts before = VolumeCopies.of(commit.before(), volume);
     CopyFacts after = VolumeCopies.of(commit.after(), volume);
-    return after.accepted() != before.accepted() ;
+    return after.accepted() != before.accepted();
   }
 
   private static boolean isOf(Data data, Volume.Claim claim) {
@@ -155,11 +155,10 @@ final class SlotsReturnToTheirData implements Invariant {
                 ? mount.driverOptions().isEmpty()
                 : !SharedStorage.isNetworkVolume(mount))
         .map(mount -> String.valueOf(mount.source()).replace("{{.Task.Slot}}", slot.toString()))
-        .filter(volume -> !volume.contains("{{") )
+        .filter(volume -> !volume.contains("{{"))
         .map(volume -> new Data(task.scope(), state.specOf(task).name(), slot, volume))
         .toList();
   }
-
 
   /**
    * Does nothing. This invariant depends on the nodes on which a replica's earlier tasks ran, and a

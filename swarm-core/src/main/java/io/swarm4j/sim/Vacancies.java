@@ -47,7 +47,8 @@ record Vacancies(State state, Service service) {
     // If the task keeps data in a node-local volume, this ignores the node that the task is
     // assigned to. The service's policy for local data decides which nodes such a task may use.
     boolean byData =
-        DataPolicies.hasLocalData(state.specOf(task)) && Takeovers.predecessors(state, task).isEmpty();
+        DataPolicies.hasLocalData(state.specOf(task))
+            && Takeovers.predecessors(state, task).isEmpty();
     SlotKey slot = bound == null || byData ? task.slot() : new SlotKey.OnNode(bound);
     return exist(slot, state.specOf(task), Set.of());
   }

@@ -9,7 +9,8 @@ import java.util.List;
 
 /**
  * Plays the user whose task waits for a decision about its data. Such a wait is right if the task's
- * {@link Home} is undecided, or is a node without room. Any other wait for a volume is left as it is, and fails the run.
+ * {@link Home} is undecided, or is a node without room. Any other wait for a volume is left as it
+ * is, and fails the run.
  */
 final class VolumeDecisions {
   private VolumeDecisions() {}

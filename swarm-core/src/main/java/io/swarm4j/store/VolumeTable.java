@@ -18,14 +18,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable table of the volumes in one version of the swarm's state. It also indexes the
- * volumes by their names, and by the slots and the services that keep their data in them. A
- * further index has the services whose current specs mount each name.
+ * volumes by their names, and by the slots and the services that keep their data in them. A further
+ * index has the services whose current specs mount each name.
+ *
  * @param byKey the ids of the volumes for each key, in ascending order
  * @param mountedBy the ids of the services for each name, in ascending order. A name keeps its
  *     placeholder for the slot
  */
-record VolumeTable(PersistentMap<VolumeId, Volume> byId, PersistentMap<Key, List<VolumeId>> byKey, PersistentMap<Key, List<ServiceId>> mountedBy) {
-  static final VolumeTable EMPTY = new VolumeTable(PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty());
+record VolumeTable(
+    PersistentMap<VolumeId, Volume> byId,
+    PersistentMap<Key, List<VolumeId>> byKey,
+    PersistentMap<Key, List<ServiceId>> mountedBy) {
+  static final VolumeTable EMPTY =
+      new VolumeTable(PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty());
 
   sealed interface Key {}
 
@@ -52,11 +57,13 @@ record VolumeTable(PersistentMap<VolumeId, Volume> byId, PersistentMap<Key, List
 
   VolumeTable put(Volume volume) {
     VolumeId id = volume.id();
-    return new VolumeTable(byId.put(id, volume), reindexed(byKey, id, keys(byId.get(id)), keys(volume)), mountedBy);
+    return new VolumeTable(
+        byId.put(id, volume), reindexed(byKey, id, keys(byId.get(id)), keys(volume)), mountedBy);
   }
 
   VolumeTable remove(VolumeId id) {
-    return new VolumeTable(byId.remove(id), reindexed(byKey, id, keys(byId.get(id)), Set.of()), mountedBy);
+    return new VolumeTable(
+        byId.remove(id), reindexed(byKey, id, keys(byId.get(id)), Set.of()), mountedBy);
   }
 
   /** Returns the table after a service has been created, changed or deleted. */

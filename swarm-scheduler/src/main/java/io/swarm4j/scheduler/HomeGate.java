@@ -25,21 +25,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a task pending while its {@link Home} leaves it no node, unless the home is a single node to
- * which the task can be pinned. A task also waits here while the last node of its cache is
+ * Keeps a task pending while its {@link Home} leaves it no node, unless the home is a single node
+ * to which the task can be pinned. A task also waits here while the last node of its cache is
  * {@linkplain DataPolicies#isExpectedBack expected back}, and while {@linkplain
  * VolumeNeighbors#awaitsStack its stack is being deployed}.
  *
- * <p>The wait is recorded in the task's status, which takes the task out of the scheduler's model and
- * lets a new leader find it. This class is confined to the leader's loop.
+ * <p>The wait is recorded in the task's status, which takes the task out of the scheduler's model
+ * and lets a new leader find it. This class is confined to the leader's loop.
  */
 final class HomeGate {
-  private static final String STACK = "waiting for the other services of the stack, to keep their volumes together";
+  private static final String STACK =
+      "waiting for the other services of the stack, to keep their volumes together";
 
   private final Eligibility eligibility;
   private final ClusterModel model;
   private final Set<TaskId> waiting = new LinkedHashSet<>();
-  /** The tasks that wait for their stacks. Their waits end with time, so only a poll checks them. */
+
+  /**
+   * The tasks that wait for their stacks. Their waits end with time, so only a poll checks them.
+   */
   private final Set<TaskId> delayed = new LinkedHashSet<>();
 
   HomeGate(PlacementOptions options, ClusterModel model, State state) {
@@ -66,8 +70,9 @@ final class HomeGate {
   }
 
   /**
-   * Returns the index of the preferred node if it can take a task, or else that of the permitted node
-   * with the fewest tasks. Returns -1 if there is none, or if the task may go to any other node.
+   * Returns the index of the preferred node if it can take a task, or else that of the permitted
+   * node with the fewest tasks. Returns -1 if there is none, or if the task may go to any other
+   * node.
    */
   int choose(TaskGroup group, Home home) {
     model.rulesFor(group);
@@ -92,7 +97,7 @@ final class HomeGate {
 
   /** Returns the tasks whose wait is over to the scheduler. Returns false if work remains. */
   boolean release(Transaction tx) {
-    
+
     for (Iterator<TaskId> i = waiting.iterator(); i.hasNext(); ) {
       if (tx.isFull()) {
         return false;
@@ -118,7 +123,10 @@ final class HomeGate {
     return true;
   }
 
-  /** Checks whether {@link #release} has left a task whose wait ends without any change of the state. */
+  /**
+   * Checks whether {@link #release} has left a task whose wait ends without any change of the
+   * state.
+   */
   boolean needsPolling() {
     return !delayed.isEmpty();
   }
@@ -145,8 +153,16 @@ final class HomeGate {
     Node last = preferred == null ? null : tx.node(preferred);
     if (last != null
         && eligibility.allows(spec, last)
-        && (DataPolicies.isExpectedBack(last, spec) || (TaskWaits.isWaitingForHome(task) && isCatchingUp(last, tx)))) {
-      return "volume " + String.join(", ", VolumeCatalog.names(tx, task)) + " of " + tx.nameOf(task) + " is on node " + last.hostname() + ", which " + activity(last);
+        && (DataPolicies.isExpectedBack(last, spec)
+            || (TaskWaits.isWaitingForHome(task) && isCatchingUp(last, tx)))) {
+      return "volume "
+          + String.join(", ", VolumeCatalog.names(tx, task))
+          + " of "
+          + tx.nameOf(task)
+          + " is on node "
+          + last.hostname()
+          + ", which "
+          + activity(last);
     } else if (home.nodes() == null) {
       return null;
     }
@@ -161,13 +177,15 @@ final class HomeGate {
   private static boolean isCatchingUp(Node home, State state) {
     return home.isSchedulable()
         && state.tasksOn(home.id()).stream()
-            .filter(task -> task.holdsNode() && !task.isDesiredAlive() && !task.status().isStopping())
+            .filter(
+                task -> task.holdsNode() && !task.isDesiredAlive() && !task.status().isStopping())
             .anyMatch(task -> DataPolicies.hasLocalData(state.specOf(task)));
   }
 
   private static void explain(Task task, String text, Transaction tx) {
     if (!TaskWaits.isWaitingForHome(task) || !text.equals(task.status().err())) {
-      Reason reason = new Reason.NoSuitableNode(List.of(new Reason.FilterVerdict(TaskWaits.HOME, 1, text)));
+      Reason reason =
+          new Reason.NoSuitableNode(List.of(new Reason.FilterVerdict(TaskWaits.HOME, 1, text)));
       tx.put(task.withStatus(task.status().because(reason, text)));
     }
   }
@@ -178,6 +196,8 @@ final class HomeGate {
     } else if (CrashNotice.isAwaited(home)) {
       return "has lost its connection";
     }
-    return home.isSchedulable() ? "is stopping earlier tasks" : "has not reported to the new leader yet";
+    return home.isSchedulable()
+        ? "is stopping earlier tasks"
+        : "has not reported to the new leader yet";
   }
 }

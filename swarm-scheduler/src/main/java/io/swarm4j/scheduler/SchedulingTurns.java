@@ -98,11 +98,13 @@ final class SchedulingTurns {
     }
     if (homes.needsPolling() && !polls) {
       polls = true;
-      control.after(POLL, _ -> {
-        polls = false;
-        homes.poll();
-        control.again();
-      });
+      control.after(
+          POLL,
+          _ -> {
+            polls = false;
+            homes.poll();
+            control.again();
+          });
     }
   }
 
@@ -150,9 +152,14 @@ final class SchedulingTurns {
     }
   }
 
-  /** Returns why a task's node refuses it, with the volume that ties the task there and the remedy. */
+  /**
+   * Returns why a task's node refuses it, with the volume that ties the task there and the remedy.
+   */
   private static String refusal(TaskGroup group, Task task, String why, Transaction tx) {
-    Home home = group.keepsData && task.slot() instanceof SlotKey.Numbered ? Home.of(tx, task) : Home.ANYWHERE;
+    Home home =
+        group.keepsData && task.slot() instanceof SlotKey.Numbered
+            ? Home.of(tx, task)
+            : Home.ANYWHERE;
     return home.onlyNode() == null ? why : home.reason() + ": " + why + "; " + home.remedy();
   }
 
@@ -185,7 +192,8 @@ final class SchedulingTurns {
       }
       Task task = tasks[at];
       Home home = task != null && group.keepsData ? Home.of(tx, task) : Home.ANYWHERE;
-      if (task == null || (group.keepsData && !homes.admits(task, home, tx))
+      if (task == null
+          || (group.keepsData && !homes.admits(task, home, tx))
           || !quotas.admits(task, tx)) {
         waiting.skip();
         at++;
@@ -211,9 +219,6 @@ final class SchedulingTurns {
     }
     backlog.served();
   }
-
-
-
 
   private NodeSelector fill(WaitingTasks waiting, Instant now) {
     return waiting.isAssessed() && model.rulesFor(waiting.group) == null

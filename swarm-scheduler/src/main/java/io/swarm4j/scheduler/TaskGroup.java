@@ -44,9 +44,7 @@ final class TaskGroup {
   final List<Mount> clusterMounts;
   final List<SpreadPreference> preferences;
 
-  /**
-   * Whether the tasks mount local volumes or bind folders, which can tie them to a node.
-   */
+  /** Whether the tasks mount local volumes or bind folders, which can tie them to a node. */
   final boolean keepsData;
 
   /** The custom filters that apply to these tasks, as indexes into {@link Extensions#filters}. */

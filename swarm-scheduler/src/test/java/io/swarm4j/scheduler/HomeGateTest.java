@@ -91,7 +91,10 @@ class HomeGateTest {
   }
 
   private HomeGate newGate() {
-    return new HomeGate(PlacementOptions.DEFAULT, PlacementEngine.newModel(tx, PlacementOptions.DEFAULT, new Backlog()), tx);
+    return new HomeGate(
+        PlacementOptions.DEFAULT,
+        PlacementEngine.newModel(tx, PlacementOptions.DEFAULT, new Backlog()),
+        tx);
   }
 
   private boolean admits(Task task) {
@@ -113,8 +116,7 @@ class HomeGateTest {
         tx.put(
             Service.create(ids.service(), DB.withName("b").withConstraint("node.role==manager")));
 
-    assertThat(admits(task(elsewhere, null, TaskState.PENDING, TaskState.RUNNING)))
-        .isTrue();
+    assertThat(admits(task(elsewhere, null, TaskState.PENDING, TaskState.RUNNING))).isTrue();
   }
 
   @Test

@@ -53,9 +53,11 @@ final class CarefulOperator {
       Pattern.compile("(?:volume|folder) (\\S+) is on the nodes ([\\w, ]+); choose a node's copy");
   private static final Pattern FORMER =
       Pattern.compile("node (\\w+) has a former or released copy of volume (\\S+);");
-  private static final Pattern APART = Pattern.compile("(\\S+) is on (?:node|the nodes) (\\w+)[\\w, ]*, but ");
+  private static final Pattern APART =
+      Pattern.compile("(\\S+) is on (?:node|the nodes) (\\w+)[\\w, ]*, but ");
   private static final Pattern APART_WITHOUT_RECORD =
-      Pattern.compile("nodes? (\\w+)[\\w, ]*, but volume (\\S+) is on (?:node|the nodes) (\\w+).* choose a node");
+      Pattern.compile(
+          "nodes? (\\w+)[\\w, ]*, but volume (\\S+) is on (?:node|the nodes) (\\w+).* choose a node");
   private static final Pattern MOVE = Pattern.compile("accept .*?(\\S+)@(\\w+) NODE");
   private static final Pattern RIVAL = Pattern.compile("docker service rm (\\w+)");
   private static final Pattern CONSTRAINED = Pattern.compile("constraint \\S+ of service (\\w+)");
@@ -96,7 +98,10 @@ final class CarefulOperator {
 
   private void askDoctor() {
     View view = sim.cluster().view();
-    List<Task> waiting = waiting().stream().filter(task -> fitsWithoutData(view, task) && !awaitsItsTurn(view, task)).toList();
+    List<Task> waiting =
+        waiting().stream()
+            .filter(task -> fitsWithoutData(view, task) && !awaitsItsTurn(view, task))
+            .toList();
     unreportedSince.keySet().retainAll(waiting.stream().map(Task::id).toList());
     String report = waiting.isEmpty() ? "" : problems();
     for (Task task : waiting) {
@@ -109,7 +114,9 @@ final class CarefulOperator {
     }
   }
 
-  /** Checks whether a move has yet to stop a task's predecessor, because other replicas are missing. */
+  /**
+   * Checks whether a move has yet to stop a task's predecessor, because other replicas are missing.
+   */
   private static boolean awaitsItsTurn(View view, Task task) {
     return task.status().reason() instanceof Reason.AwaitingPredecessor(TaskId id)
         && view.task(id) instanceof Task former
@@ -218,11 +225,17 @@ final class CarefulOperator {
     } else if (constrained.find() && message.contains("change the constraints")) {
       scope
           .services()
-          .update(constrained.group(1), spec -> withPlacement(spec, p -> p.withConstraints(List.of())));
+          .update(
+              constrained.group(1), spec -> withPlacement(spec, p -> p.withConstraints(List.of())));
     } else if (message.contains("remove max_replicas_per_node")) {
-      scope.services().update(service, spec -> withPlacement(spec, p -> p.withMaxReplicasPerNode(0)));
+      scope
+          .services()
+          .update(service, spec -> withPlacement(spec, p -> p.withMaxReplicasPerNode(0)));
     } else if (apart.find() && move.find()) {
-      bringTogether(new Copy(apart.group(1), apart.group(2)), new Copy(move.group(1), move.group(2)), message);
+      bringTogether(
+          new Copy(apart.group(1), apart.group(2)),
+          new Copy(move.group(1), move.group(2)),
+          message);
     } else if (unrecorded.find()) {
       Copy target = new Copy(unrecorded.group(2), unrecorded.group(1));
       Copy source = new Copy(unrecorded.group(2), unrecorded.group(3));
@@ -240,11 +253,15 @@ final class CarefulOperator {
   /** Moves the second of two volumes to the machine of the first, or releases one of them. */
   private void bringTogether(Copy first, Copy second, String message) {
     Copy target = new Copy(second.volume(), first.machine());
-    // Other services may tie the second volume to its node, so the advice alone can lead in a circle.
+    // Other services may tie the second volume to its node, so the advice alone can lead in a
+    // circle.
     Copy subject = chance.withProbability(0.3) && listed().contains(first) ? first : second;
     Runnable remedy =
         () -> {
-          if (subject.equals(second) && canMove(second) && !listed().contains(target) && chance.withProbability(0.5)) {
+          if (subject.equals(second)
+              && canMove(second)
+              && !listed().contains(target)
+              && chance.withProbability(0.5)) {
             rows.write(target, rows.content(second));
             accept(second, target);
           } else {
@@ -273,7 +290,8 @@ final class CarefulOperator {
     if (former.isPresent() && (paused.isEmpty() || chance.withProbability(0.7))) {
       accept(former.get());
     } else {
-      paused.ifPresent(node -> sim.swarm().nodes().availability(node.hostname(), Node.Availability.ACTIVE));
+      paused.ifPresent(
+          node -> sim.swarm().nodes().availability(node.hostname(), Node.Availability.ACTIVE));
     }
     return former.isPresent() || paused.isPresent();
   }

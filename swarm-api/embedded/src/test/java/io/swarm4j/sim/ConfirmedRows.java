@@ -192,7 +192,8 @@ final class ConfirmedRows {
       }
       boolean exists =
           current.containsKey(use.copy)
-              || assigned.keySet().stream().anyMatch(other -> other.copy.equals(use.copy) && !other.equals(use));
+              || assigned.keySet().stream()
+                  .anyMatch(other -> other.copy.equals(use.copy) && !other.equals(use));
       List<Copy> others = filledBeside(use.copy);
       boolean mayTake =
           others.isEmpty()
@@ -225,7 +226,8 @@ final class ConfirmedRows {
   }
 
   private void starting(String machine, SimulatedContainer container) {
-    if (cluster.view().task(container.task()) instanceof Task task && task.state().isBefore(TaskState.RUNNING)) {
+    if (cluster.view().task(container.task()) instanceof Task task
+        && task.state().isBefore(TaskState.RUNNING)) {
       observe(cluster.view(), task);
     }
     TaskContext context = container.context();
@@ -263,8 +265,7 @@ final class ConfirmedRows {
     Set<Integer> content = content(copy);
     Copy home = homes.get(use.slot);
     Set<Integer> expected = rowsOf(home == null || rowsOf(home).isEmpty() ? copy : home);
-    boolean isPermitted =
-        chosen.contains(copy) || (copy.equals(home) && !expected.isEmpty());
+    boolean isPermitted = chosen.contains(copy) || (copy.equals(home) && !expected.isEmpty());
     boolean avoidsData =
         !filledBeside(copy).isEmpty()
             && !(spread.contains(copy.volume) && assigned.getOrDefault(use, false));
@@ -419,8 +420,9 @@ final class ConfirmedRows {
     // The task of a global service stays on its machine.
     homes.replaceAll(
         (slot, home) -> home.equals(from) && !slot.name.equals(from.machine) ? to : home);
-    if (!from.equals(to) && assigned.keySet().stream()
-        .noneMatch(use -> use.copy.equals(from) && use.slot.name.equals(from.machine))) {
+    if (!from.equals(to)
+        && assigned.keySet().stream()
+            .noneMatch(use -> use.copy.equals(from) && use.slot.name.equals(from.machine))) {
       givenUp(from);
     }
     accepted(to);
@@ -440,7 +442,9 @@ final class ConfirmedRows {
    */
   void restoreConfirmed(Set<Copy> ofBackup) {
     homes.clear();
-    ofBackup.stream().filter(copy -> ofBackup.containsAll(filled(copy.volume))).forEach(chosen::add);
+    ofBackup.stream()
+        .filter(copy -> ofBackup.containsAll(filled(copy.volume)))
+        .forEach(chosen::add);
     chosen.addAll(current.keySet());
     for (String machine : cluster.machines()) {
       disk(machine).keySet().stream()

@@ -98,7 +98,8 @@ final class DatabaseOperations implements AutoCloseable {
 
   DatabaseOperations(RowsMode mode, long seed, int keptTrace) {
     this.mode = mode;
-    chance = Chance.seeded(seed * RowsMode.values().length + List.of(RowsMode.values()).indexOf(mode));
+    chance =
+        Chance.seeded(seed * RowsMode.values().length + List.of(RowsMode.values()).indexOf(mode));
     SimulatedImage slow = SimulatedImage.INSTANT.withStopDelay(Duration.ofSeconds(6));
     sim =
         SimulatedSwarm.builder()
@@ -184,9 +185,15 @@ final class DatabaseOperations implements AutoCloseable {
       case READER -> createReader();
       case JOB -> runJob();
       case STACK -> deployStack();
-      case SCALE_OTHER -> scale(any(chance.withProbability(0.5) ? STACK : List.of("web", "backup")), chance.nextInt(4));
+      case SCALE_OTHER ->
+          scale(
+              any(chance.withProbability(0.5) ? STACK : List.of("web", "backup")),
+              chance.nextInt(4));
       case CRASH -> rows.running(node).forEach(task -> cluster.crashTask(task.task(), 1));
-      case DRAIN -> sim.swarm().nodes().availability(node, any(List.of(Node.Availability.DRAIN, Node.Availability.PAUSE)));
+      case DRAIN ->
+          sim.swarm()
+              .nodes()
+              .availability(node, any(List.of(Node.Availability.DRAIN, Node.Availability.PAUSE)));
       case POWER_CUT -> cluster.powerOff(node, false);
       case PARTITION -> {
         cluster.note(node + " is separated from the manager");
@@ -264,7 +271,9 @@ final class DatabaseOperations implements AutoCloseable {
 
   private ServiceSpec withPolicy(ServiceSpec spec) {
     return spec.withLabels(
-        mayPrefer && chance.withProbability(0.6) ? Map.of(ConfirmedRows.POLICY, "prefers") : Map.of());
+        mayPrefer && chance.withProbability(0.6)
+            ? Map.of(ConfirmedRows.POLICY, "prefers")
+            : Map.of());
   }
 
   private ServiceSpec withMounts(ServiceSpec spec) {
@@ -283,7 +292,8 @@ final class DatabaseOperations implements AutoCloseable {
     Placement placement =
         !isTenant && chance.withProbability(0.4)
             ? Placement.constrained("node.hostname" + any(List.of("==", "!=")) + any(WORKERS))
-            : Placement.ANYWHERE.withMaxReplicasPerNode(maySpread && !spec.mode().isGlobal() ? chance.nextInt(2) : 0);
+            : Placement.ANYWHERE.withMaxReplicasPerNode(
+                maySpread && !spec.mode().isGlobal() ? chance.nextInt(2) : 0);
     return CarefulOperator.withPlacement(spec, _ -> placement);
   }
 
@@ -293,7 +303,8 @@ final class DatabaseOperations implements AutoCloseable {
       spec =
           chance.withProbability(0.3) && !data.source().equals(PER_SLOT)
               ? spec.withMode(new ServiceMode.Global())
-              : CarefulOperator.withPlacement(spec.withReplicas(2), placement -> placement.withMaxReplicasPerNode(1));
+              : CarefulOperator.withPlacement(
+                  spec.withReplicas(2), placement -> placement.withMaxReplicasPerNode(1));
     }
     create(chance.withProbability(0.15) ? withAnyPlacement(spec) : spec);
   }
@@ -310,7 +321,12 @@ final class DatabaseOperations implements AutoCloseable {
       spec = spec.withMount(Mount.volume("uploads", "/uploads").withReadOnly(true));
     }
     if (chance.withProbability(0.3) && exists("web")) {
-      spec = spec.withTask(spec.task().withDependsOn(List.of(new Dependency("web", Dependency.DependencyCondition.STARTED, false))));
+      spec =
+          spec.withTask(
+              spec.task()
+                  .withDependsOn(
+                      List.of(
+                          new Dependency("web", Dependency.DependencyCondition.STARTED, false))));
     }
     create(name.equals("dump") ? spec.withMode(new ServiceMode.ReplicatedJob(1, 1)) : spec);
   }
@@ -364,7 +380,9 @@ final class DatabaseOperations implements AutoCloseable {
                     && cluster.view().specOf(task).task().equals(spec.task()));
   }
 
-  /** Stops the database, and requires that it resumes in its last slots, which have the newest rows. */
+  /**
+   * Stops the database, and requires that it resumes in its last slots, which have the newest rows.
+   */
   private void stopAndResume() {
     String name = database();
     if (!isServing(name) || DATABASES.stream().filter(this::exists).count() > 1) {
@@ -394,7 +412,8 @@ final class DatabaseOperations implements AutoCloseable {
     }
     List<SlotKey> before = slots(name);
     boolean hasOnlyCopy =
-        !mayPrefer && rows.inUse().stream().filter(copy -> copy.volume().contains("data")).count() == 1;
+        !mayPrefer
+            && rows.inUse().stream().filter(copy -> copy.volume().contains("data")).count() == 1;
     String home = cluster.machineOf(wanted(name).getFirst().nodeId());
     cluster.powerOff(home, false);
     operator.pass(25);
@@ -402,7 +421,9 @@ final class DatabaseOperations implements AutoCloseable {
     operator.pass(10);
     if (chance.withProbability(0.4)) {
       // Without the older data, the added slot remains, and the database must resume in it.
-      operator.listed().stream().filter(copy -> copy.machine().equals(home)).forEach(operator::release);
+      operator.listed().stream()
+          .filter(copy -> copy.machine().equals(home))
+          .forEach(operator::release);
       scale(name, 1);
       operator.pass(10);
       stopAndResume();
@@ -425,9 +446,14 @@ final class DatabaseOperations implements AutoCloseable {
 
   /** Removes a node whose machine is off, and lets the machine join again with its disk. */
   private void removeAndJoinAgain(String node) {
-    // A slot with a record for each node would add one for the new node to that of the removed node.
+    // A slot with a record for each node would add one for the new node to that of the removed
+    // node.
     // The checker, which names copies by their machines, could not tell the two apart.
-    if (maySpread && (data.type() == Mount.MountType.BIND || !rows.inUse().stream().filter(copy -> copy.machine().equals(node)).allMatch(rows::exists))) {
+    if (maySpread
+        && (data.type() == Mount.MountType.BIND
+            || !rows.inUse().stream()
+                .filter(copy -> copy.machine().equals(node))
+                .allMatch(rows::exists))) {
       return;
     }
     cluster.powerOff(node, false);
@@ -494,7 +520,9 @@ final class DatabaseOperations implements AutoCloseable {
     return any(ofDatabase.isEmpty() || chance.withProbability(0.3) ? all : ofDatabase);
   }
 
-  /** Copies a volume to another machine and accepts it, or returns to that machine's former copy. */
+  /**
+   * Copies a volume to another machine and accepts it, or returns to that machine's former copy.
+   */
   private void move(String machine) {
     Copy from = anyCopy();
     Copy to = new Copy(from.volume(), machine);
@@ -502,26 +530,27 @@ final class DatabaseOperations implements AutoCloseable {
       return;
     }
     Set<Integer> former = rows.exists(to) ? rows.content(to) : null;
-    operator.withoutUsers(from.volume(), () -> {
-      if (operator.listed().contains(to)) {
-        return;
-      }
-      if (!rows.exists(to) || chance.withProbability(0.7)) {
-        rows.write(to, rows.content(from));
-        
-      }
-      try {
-        operator.accept(from, to);
-      } catch (SwarmException refused) {
-        // A slot with a record of its own would take the copy for data that it had before.
-        if (former == null) {
-          rows.disk(machine).keySet().removeIf(volume -> volume.name().equals(to.volume()));
-        } else {
-          rows.write(to, former);
-        }
-        throw refused;
-      }
-    });
+    operator.withoutUsers(
+        from.volume(),
+        () -> {
+          if (operator.listed().contains(to)) {
+            return;
+          }
+          if (!rows.exists(to) || chance.withProbability(0.7)) {
+            rows.write(to, rows.content(from));
+          }
+          try {
+            operator.accept(from, to);
+          } catch (SwarmException refused) {
+            // A slot with a record of its own would take the copy for data that it had before.
+            if (former == null) {
+              rows.disk(machine).keySet().removeIf(volume -> volume.name().equals(to.volume()));
+            } else {
+              rows.write(to, former);
+            }
+            throw refused;
+          }
+        });
   }
 
   private void giveUp() {

@@ -28,8 +28,17 @@ enum RowsMode {
   List<Step> favored() {
     return switch (this) {
       case OPERATIONS -> List.of(Step.values());
-      case SERVERS -> List.of(Step.SCALE, Step.RECREATE, Step.RENAME, Step.UPDATE, Step.PARTITION, Step.HEAL);
-      case OUTAGES -> List.of(Step.POWER_CUT, Step.TOGGLE_DISK, Step.STOPGAP, Step.RESUME, Step.MOVE, Step.GIVE_UP, Step.HEAL);
+      case SERVERS ->
+          List.of(Step.SCALE, Step.RECREATE, Step.RENAME, Step.UPDATE, Step.PARTITION, Step.HEAL);
+      case OUTAGES ->
+          List.of(
+              Step.POWER_CUT,
+              Step.TOGGLE_DISK,
+              Step.STOPGAP,
+              Step.RESUME,
+              Step.MOVE,
+              Step.GIVE_UP,
+              Step.HEAL);
       case RESTORES -> List.of(Step.RESTORE, Step.MOVE, Step.GIVE_UP, Step.POWER_CUT, Step.HEAL);
     };
   }

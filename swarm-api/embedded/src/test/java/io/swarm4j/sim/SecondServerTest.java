@@ -29,7 +29,10 @@ class SecondServerTest extends VolumeFixture {
   @ParameterizedTest
   @CsvSource({"db, 1", "app, 2"})
   void aStartFirstUpdateStopsOnlyAServerFirst(String image, int running) {
-    createOn("w1", DB.withImage(image).withUpdate(UpdatePolicy.builder().order(UpdateOrder.START_FIRST).build()));
+    createOn(
+        "w1",
+        DB.withImage(image)
+            .withUpdate(UpdatePolicy.builder().order(UpdateOrder.START_FIRST).build()));
 
     user.services().update("db", spec -> spec.withImage(image + ":2"));
     sim.pass(Duration.ofSeconds(4));
@@ -37,7 +40,8 @@ class SecondServerTest extends VolumeFixture {
 
     settle();
     assertThat(hosts("db")).containsExactly("w1");
-    assertThat(user.services().get("db").updateStatus().state()).isEqualTo(UpdateStatus.State.COMPLETED);
+    assertThat(user.services().get("db").updateStatus().state())
+        .isEqualTo(UpdateStatus.State.COMPLETED);
   }
 
   @Test
@@ -106,7 +110,11 @@ class SecondServerTest extends VolumeFixture {
     sim.pass(Duration.ofMinutes(5));
     cluster.deposeLeader();
     settle();
-    assertWaits("db", "may still run on volume data, on node w1", "docker node rm --force w1", "single-writer");
+    assertWaits(
+        "db",
+        "may still run on volume data, on node w1",
+        "docker node rm --force w1",
+        "single-writer");
 
     if (end.equals("return")) {
       cluster.network().heal();
@@ -158,7 +166,8 @@ class SecondServerTest extends VolumeFixture {
 
   @Test
   void aMountAboveTheDeclaredPathIsAServersData() {
-    NODES.forEach(node -> cluster.runtime(node).behave("db", SLOW.withVolumes(List.of("/data/base"))));
+    NODES.forEach(
+        node -> cluster.runtime(node).behave("db", SLOW.withVolumes(List.of("/data/base"))));
 
     create(DB.withReplicas(2));
 
@@ -233,7 +242,8 @@ class SecondServerTest extends VolumeFixture {
             remedy.equals("label")
                 ? spec.withLabel(VolumeSharing.LABEL, "true")
                 : mounting(spec, Mount.volume("data-{{.Task.Slot}}", "/data")));
-    assertThat(user.services().get("db").updateStatus().state()).isEqualTo(UpdateStatus.State.COMPLETED);
+    assertThat(user.services().get("db").updateStatus().state())
+        .isEqualTo(UpdateStatus.State.COMPLETED);
     assertThat(hosts("db")).hasSize(2);
     assertThat(doctor()).isEmpty();
   }
@@ -269,7 +279,10 @@ class SecondServerTest extends VolumeFixture {
   void aStartFirstMoveOfAServerOnAShareStopsFirst() {
     actAsOperator();
     ConfirmedRows rows = new ConfirmedRows(sim, user);
-    createOn("w1", mounting(DB, SHARE).withUpdate(UpdatePolicy.builder().order(UpdateOrder.START_FIRST).build()));
+    createOn(
+        "w1",
+        mounting(DB, SHARE)
+            .withUpdate(UpdatePolicy.builder().order(UpdateOrder.START_FIRST).build()));
 
     set("w1", Node.Availability.DRAIN);
     settle();

@@ -27,7 +27,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks on simulated disks that a tenant's database starts on its own data, or waits and says why. */
+/**
+ * Checks on simulated disks that a tenant's database starts on its own data, or waits and says why.
+ */
 @Tag("slow")
 class VolumeDataTest extends VolumeFixture {
 
@@ -39,7 +41,8 @@ class VolumeDataTest extends VolumeFixture {
     TaskId waiting = user.tasks().get("db.1").id();
     cluster.deposeLeader();
     settle();
-    assertWaits("db", "volume data is missing on node w1", "docker volume rm data@w1", "volumes().release");
+    assertWaits(
+        "db", "volume data is missing on node w1", "docker volume rm data@w1", "volumes().release");
     assertThat(disk("w1")).isEmpty();
 
     switch (remedy) {
@@ -53,7 +56,6 @@ class VolumeDataTest extends VolumeFixture {
     assertThat(cluster.runtime("w1").runningTasks()).containsExactly(waiting);
     assertThat(disk("w1")).containsKey(data);
     assertThat(doctor()).isEmpty();
-    
   }
 
   @Test
@@ -105,7 +107,9 @@ class VolumeDataTest extends VolumeFixture {
 
     assertThat(hosts("db")).containsExactly("w2");
     assertThat(doctor()).isEmpty();
-    assertThat(user.volumes().list()).map(Volume::qualifiedName).containsExactly("data@w1", "data@w2");
+    assertThat(user.volumes().list())
+        .map(Volume::qualifiedName)
+        .containsExactly("data@w1", "data@w2");
     assertThat(disk("w1").remove(data)).isNotNull();
     settle();
     assertThat(user.volumes().list()).map(Volume::qualifiedName).containsExactly("data@w2");
@@ -161,7 +165,9 @@ class VolumeDataTest extends VolumeFixture {
             DB,
             ServiceSpec.of("web", "web").withVolume("uploads", "/up"),
             APP.withName("backup").withVolume("uploads", "/up"))) {
-      user.services().create(spec.withLabel(Quota.NAMESPACE, "shop").withLabel("com.docker.stack.image", "image"));
+      user.services()
+          .create(
+              spec.withLabel(Quota.NAMESPACE, "shop").withLabel("com.docker.stack.image", "image"));
       sim.pass(Duration.ofSeconds(2));
     }
     sim.pass(Duration.ofSeconds(3));

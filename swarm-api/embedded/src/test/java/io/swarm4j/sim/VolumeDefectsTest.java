@@ -16,37 +16,67 @@ class VolumeDefectsTest extends DefectsContract {
           named("a task starts on a missing volume", 1)
               .edit("agent.VolumeGate", "located.get(name) == Location.ABSENT", "false"),
           named("a new slot ignores the record of its volume", 2)
-              .edit("volume.internal.HomeSearch", "own == null ? VolumeClaims.current(state, name) : List.of(own)", "own == null ? List.of() : List.of(own)"),
+              .edit(
+                  "volume.internal.HomeSearch",
+                  "own == null ? VolumeClaims.current(state, name) : List.of(own)",
+                  "own == null ? List.of() : List.of(own)"),
           named("prefers makes a cache of another service's data", 13)
-              .edit("volume.internal.DataPolicies", "return !isRequired(state, name.service()) &&", "return !isRequired(state, name.service()) || !isRequired(state, name.service()) &&"),
+              .edit(
+                  "volume.internal.DataPolicies",
+                  "return !isRequired(state, name.service()) &&",
+                  "return !isRequired(state, name.service()) || !isRequired(state, name.service()) &&"),
           named("the folder of a server is not recorded", 19)
-              .edit("volume.internal.ServerClaims", "} else if (!data.shared()) {", "} else if (false) {"),
+              .edit(
+                  "volume.internal.ServerClaims",
+                  "} else if (!data.shared()) {",
+                  "} else if (false) {"),
           named("a rejoined machine does not take its records over", 2)
-              .edit("volume.internal.UnrecordedVolumes", "successors.size() == 1 && isAbandoned(tx, volume)", "false"),
+              .edit(
+                  "volume.internal.UnrecordedVolumes",
+                  "successors.size() == 1 && isAbandoned(tx, volume)",
+                  "false"),
           named("a remedy omits that the volume must be unused", 6)
               .edit("agent.internal.DataRemedies", "stop the tasks that use it and then", ""));
 
   private static final List<PlantedDefect> IN_SERVERS =
       List.of(
           named("a server starts beside its rival", 2)
-              .edit("orchestrator.ServerGate", "boolean granted = rival == null &&", "boolean granted ="),
+              .edit(
+                  "orchestrator.ServerGate",
+                  "boolean granted = rival == null &&",
+                  "boolean granted ="),
           named("a server's claim ends when its node is down", 11)
-              .edit("volume.internal.ServerClaims", "|| !Sites.shareAll(state, node, other.node)", ""),
+              .edit(
+                  "volume.internal.ServerClaims",
+                  "|| !Sites.shareAll(state, node, other.node)",
+                  ""),
           named("servers on a share count as apart", 11)
-              .edit("volume.internal.ServerClaims", "String site = data.shared() ? \"\" :", "String site ="),
+              .edit(
+                  "volume.internal.ServerClaims",
+                  "String site = data.shared() ? \"\" :",
+                  "String site ="),
           named("a withdrawn writer is killed", 15)
               .edit("agent.Agent", "run.graceWithin(MAX_WAIT_FOR_WRITER)", "Duration.ZERO"),
           named("the doctor overlooks a waiting replica", 16)
-              .edit("volume.internal.VolumeFindings", "case Reason.AwaitingStorage _ -> ServerClaims.of(state, task.id()) != null;", ""));
+              .edit(
+                  "volume.internal.VolumeFindings",
+                  "case Reason.AwaitingStorage _ -> ServerClaims.of(state, task.id()) != null;",
+                  ""));
 
   private static final List<PlantedDefect> IN_OUTAGES =
       List.of(
           named("a released copy is used without accept", 8)
-              .edit("volume.internal.HomeSearch", "if (former.isEmpty() && reserved", "former.clear(); if (former.isEmpty() && reserved"),
+              .edit(
+                  "volume.internal.HomeSearch",
+                  "if (former.isEmpty() && reserved",
+                  "former.clear(); if (former.isEmpty() && reserved"),
           named("a service resumes in an outdated slot", 215)
               .edit("volume.internal.LastSlots", ": List.copyOf(stop.slots())", ": List.of()"),
           named("a scale-down keeps the youngest data", 20)
-              .edit("orchestrator.ReplicatedServices", "used.sort(Comparator.comparing(slot -> slot.dataSince));", ""),
+              .edit(
+                  "orchestrator.ReplicatedServices",
+                  "used.sort(Comparator.comparing(slot -> slot.dataSince));",
+                  ""),
           named("the doctor overlooks a missing volume", 4)
               .edit("volume.internal.VolumeFindings", "case Reason.AwaitingVolume _ -> true;", ""),
           named("a task waits for a volume that has returned", 35)
@@ -59,11 +89,20 @@ class VolumeDefectsTest extends DefectsContract {
               .edit("volume.internal.HomeSearch", "LostRevisions.of(state).unconfirmed()", "false")
               .edit("orchestrator.ServerGate", "&& !unconfirmed", ""),
           named("the check of a restore omits further copies", 2)
-              .edit("volume.internal.VolumeFindings", "other -> !Sites.shareAll(state, other.home(), copy.home())", "other -> false"),
+              .edit(
+                  "volume.internal.VolumeFindings",
+                  "other -> !Sites.shareAll(state, other.home(), copy.home())",
+                  "other -> false"),
           named("the check of a restore omits silent nodes", 2)
-              .edit("volume.internal.VolumeFindings", "node -> node.status().state() != Node.NodeState.READY", "node -> false"),
+              .edit(
+                  "volume.internal.VolumeFindings",
+                  "node -> node.status().state() != Node.NodeState.READY",
+                  "node -> false"),
           named("the check of a restore omits folders", 17)
-              .edit("volume.internal.VolumeFindings", "if (EngineVolumeNames.isFolder(copy.name()))", "if (false)"));
+              .edit(
+                  "volume.internal.VolumeFindings",
+                  "if (EngineVolumeNames.isFolder(copy.name()))",
+                  "if (false)"));
 
   /** Runs {@link RowsMode#OPERATIONS}. */
   public static final class Operations implements DefectSearch.Checker {

@@ -148,7 +148,9 @@ abstract class VolumeFixture {
     return hosts;
   }
 
-  /** Acts in the default scope from now on, where services may use folders, shares and constraints. */
+  /**
+   * Acts in the default scope from now on, where services may use folders, shares and constraints.
+   */
   void actAsOperator() {
     user = sim.swarm();
     data = new Held(null, "data");
@@ -194,7 +196,8 @@ abstract class VolumeFixture {
     scale(2);
     // A scale-down keeps the oldest data, so slot 1 gets a younger copy.
     scale(0);
-    String first = db.task().container().mounts().getFirst().source().replace("{{.Task.Slot}}", "1");
+    String first =
+        db.task().container().mounts().getFirst().source().replace("{{.Task.Slot}}", "1");
     user.volumes().delete(first + "@w1");
     scale(2);
     scale(1);

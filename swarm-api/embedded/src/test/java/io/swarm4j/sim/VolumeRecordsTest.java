@@ -24,7 +24,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that a task runs on the node that has its named volumes, or waits. No test sets a label. */
+/**
+ * Checks that a task runs on the node that has its named volumes, or waits. No test sets a label.
+ */
 @Tag("slow")
 class VolumeRecordsTest extends VolumeFixture {
 
@@ -233,7 +235,8 @@ class VolumeRecordsTest extends VolumeFixture {
 
   @Test
   void aTaskThatAwaitsADependencyBindsNoVolume() {
-    user.services().create(ServiceSpec.of("first", "job").withMode(new ServiceMode.ReplicatedJob(1, 1)));
+    user.services()
+        .create(ServiceSpec.of("first", "job").withMode(new ServiceMode.ReplicatedJob(1, 1)));
     Dependency first = new Dependency("first", Dependency.DependencyCondition.COMPLETED, false);
 
     user.services().create(DB.withTask(DB.task().withDependsOn(List.of(first))));
@@ -295,7 +298,9 @@ class VolumeRecordsTest extends VolumeFixture {
 
     assertThat(hosts("db")).containsExactly("w2");
     assertThat(doctor()).isEmpty();
-    assertThat(user.volumes().list()).map(Volume::qualifiedName).containsExactly("data@w1", "data@w2");
+    assertThat(user.volumes().list())
+        .map(Volume::qualifiedName)
+        .containsExactly("data@w1", "data@w2");
     user.volumes().delete("data@w1");
     settle();
     assertThat(disk("w1")).isEmpty();

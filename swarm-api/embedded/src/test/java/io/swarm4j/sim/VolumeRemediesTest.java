@@ -136,7 +136,11 @@ class VolumeRemediesTest extends VolumeFixture {
     createOn("w1", (onFolder ? mounting(DB, FOLDER) : DB).withReplicas(2));
     assertWaits("db", "runs the same server on");
     assertThat(waits("db").getFirst())
-        .containsSubsequence("max_replicas_per_node: 1", "{{.Task.Slot}}", VolumeSharing.LABEL + "=true", "destroys a database");
+        .containsSubsequence(
+            "max_replicas_per_node: 1",
+            "{{.Task.Slot}}",
+            VolumeSharing.LABEL + "=true",
+            "destroys a database");
 
     update(
         "db",
@@ -161,7 +165,11 @@ class VolumeRemediesTest extends VolumeFixture {
     disk("w1").clear();
 
     create(DB);
-    assertWaits("db", "volume data is missing on node w1", "swarm4j volume release data@w1", "volumes().release");
+    assertWaits(
+        "db",
+        "volume data is missing on node w1",
+        "swarm4j volume release data@w1",
+        "volumes().release");
 
     user.volumes().release("data@w1");
     settle();
@@ -188,7 +196,8 @@ class VolumeRemediesTest extends VolumeFixture {
     actAsOperator();
     createOn("w1", DB);
 
-    user.services().create(READER.withConstraint("node.role==worker").withConstraint("node.hostname==w2"));
+    user.services()
+        .create(READER.withConstraint("node.role==worker").withConstraint("node.hostname==w2"));
     sim.pass(Duration.ofSeconds(1));
 
     assertWaits("reader", "volume data is on node w1", "w2 of service reader");
@@ -235,7 +244,11 @@ class VolumeRemediesTest extends VolumeFixture {
         leader.runTimers(cluster.view());
       }
 
-      assertThat(log.warnings()).filteredOn(line -> line.contains(" waits: ")).singleElement().asString().contains(remedy);
+      assertThat(log.warnings())
+          .filteredOn(line -> line.contains(" waits: "))
+          .singleElement()
+          .asString()
+          .contains(remedy);
     }
   }
 
@@ -245,7 +258,8 @@ class VolumeRemediesTest extends VolumeFixture {
     createOn("w1", DB);
 
     assertThat(user.services().explain("db").toString()).contains("tied to node w1 by volume data");
-    assertThat(user.nodes().planDrain("w1", Duration.ofMinutes(1)).toString()).contains("db.1", "volume data");
+    assertThat(user.nodes().planDrain("w1", Duration.ofMinutes(1)).toString())
+        .contains("db.1", "volume data");
   }
 
   @Test
@@ -255,7 +269,8 @@ class VolumeRemediesTest extends VolumeFixture {
     settle();
 
     create(mounting(DB, Mount.volume("log", "/log"), Mount.volume("data", "/data")));
-    assertWaits("db", "but volume data is on node w2", "swarm4j volume accept --scope acme data NODE");
+    assertWaits(
+        "db", "but volume data is on node w2", "swarm4j volume accept --scope acme data NODE");
     assertThat(doctor()).doesNotContain("data@w2");
 
     copyTo("w1");

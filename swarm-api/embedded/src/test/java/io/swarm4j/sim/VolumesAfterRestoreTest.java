@@ -14,7 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that no task starts with local data after a restore until an operator has confirmed it. */
+/**
+ * Checks that no task starts with local data after a restore until an operator has confirmed it.
+ */
 class VolumesAfterRestoreTest extends VolumeFixture {
   /** Returns a backup in which w1 is down, and the database has yet to get a node. */
   private View backUpBeforeTheFirstStart() {
@@ -99,7 +101,8 @@ class VolumesAfterRestoreTest extends VolumeFixture {
     cluster.powerOn("w2");
     settle();
     assertThat(sim.swarm().volumes().checkRestore())
-        .containsExactly("node w2 has a further copy of volume acme/data, which is recorded on node w1");
+        .containsExactly(
+            "node w2 has a further copy of volume acme/data, which is recorded on node w1");
 
     user.volumes().accept("data", "w2");
     settle();
@@ -175,7 +178,8 @@ class VolumesAfterRestoreTest extends VolumeFixture {
     restore(cluster.view());
 
     assertThatThrownBy(user.volumes()::checkRestore).isInstanceOf(PermissionDeniedException.class);
-    assertThatThrownBy(user.volumes()::confirmRestore).isInstanceOf(PermissionDeniedException.class);
+    assertThatThrownBy(user.volumes()::confirmRestore)
+        .isInstanceOf(PermissionDeniedException.class);
   }
 
   @ParameterizedTest

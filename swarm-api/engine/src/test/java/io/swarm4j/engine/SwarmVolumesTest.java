@@ -127,7 +127,8 @@ class SwarmVolumesTest {
         assertThat(report.at("/Warnings/0").asText()).startsWith("kept data");
         processes.services().remove("db");
         assertThat(processes.await(view -> view.services().isEmpty(), LIMIT)).isTrue();
-        report = requests.post("/volumes/prune?filters=%7B%22all%22%3A%5B%22true%22%5D%7D", "").json();
+        report =
+            requests.post("/volumes/prune?filters=%7B%22all%22%3A%5B%22true%22%5D%7D", "").json();
         assertThat(report.path("VolumesDeleted")).as("the volume of a removed service").isEmpty();
         processes.volumes().release("data");
       }

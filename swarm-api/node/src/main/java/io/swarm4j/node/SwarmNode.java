@@ -102,7 +102,7 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   SwarmNode(NodeSettings settings, NodeDirectory directory, List<String> seeds) {
-    
+
     this.configuredSettings = settings;
     this.directory = directory;
     this.operations = new NodeOperations(settings, directory, seeds);

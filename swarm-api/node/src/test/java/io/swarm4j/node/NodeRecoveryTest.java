@@ -121,8 +121,7 @@ class NodeRecoveryTest {
     first.init();
     SwarmNode second = nodes.own(withVolumes("x2", List.of()).start());
     second.join(first.joinToken(NodeRole.MANAGER), first.address(), NodeRole.MANAGER);
-    ServiceSpec db =
-        ServiceSpec.of("db", "db");
+    ServiceSpec db = ServiceSpec.of("db", "db");
     first.swarm().nodes().availability("m1", Node.Availability.PAUSE);
     first
         .swarm()
@@ -146,11 +145,15 @@ class NodeRecoveryTest {
                 : withVolumes("m1", List.of()).forceNewCluster(nodes.builder("m1").planRecovery()));
 
     Swarm swarm = recovered.swarm();
-    assertThat(swarm.volumes().checkRestore()).containsExactly("node x2 has not joined again, and may have newer data");
+    assertThat(swarm.volumes().checkRestore())
+        .containsExactly("node x2 has not joined again, and may have newer data");
     swarm.volumes().confirmRestore();
     assertThat(
             swarm.await(
-                view -> view.tasks().stream().anyMatch(task -> task.status().err().contains("node x2, which was removed")),
+                view ->
+                    view.tasks().stream()
+                        .anyMatch(
+                            task -> task.status().err().contains("node x2, which was removed")),
                 TestNodes.LIMIT))
         .isTrue();
     SwarmNode returned =

@@ -49,14 +49,23 @@ final class VolumeCommand {
 
   @Command(
       name = "release",
-      description = "Forgets a volume and keeps its files. Its tasks start empty on a node that has no copy.")
+      description =
+          "Forgets a volume and keeps its files. Its tasks start empty on a node that has no copy.")
   void release(
       @Mixin NodeSocket socket,
-      @Parameters(paramLabel = "VOLUME", description = "The name of the volume. If several nodes have it, append the node, as in data@h2.")
+      @Parameters(
+              paramLabel = "VOLUME",
+              description =
+                  "The name of the volume. If several nodes have it, append the node, as in data@h2.")
           String volume,
-      @Option(names = "--scope", paramLabel = "NAME", defaultValue = "", description = "The scope of a tenant's volume.")
+      @Option(
+              names = "--scope",
+              paramLabel = "NAME",
+              defaultValue = "",
+              description = "The scope of a tenant's volume.")
           String scope) {
-    String query = NodeSocket.parameter("volume", volume) + "&" + NodeSocket.parameter("scope", scope);
+    String query =
+        NodeSocket.parameter("volume", volume) + "&" + NodeSocket.parameter("scope", scope);
     spec.commandLine().getOut().println(socket.ask("POST", "volumes/release?" + query));
   }
 
@@ -66,13 +75,16 @@ final class VolumeCommand {
           "Lets tasks start with local volumes after a restore or a forced new cluster. First lists the silent nodes and the further copies.")
   int confirmRestore(
       @Mixin NodeSocket socket,
-      @Option(names = "--yes", description = "Confirms even if the list is not empty.") boolean yes) {
+      @Option(names = "--yes", description = "Confirms even if the list is not empty.")
+          boolean yes) {
     String risks = socket.ask("GET", "volumes/restore");
     if (!risks.isBlank()) {
       spec.commandLine().getOut().println(risks);
       if (!yes) {
-        spec.commandLine().getErr().println(
-            "The restore is not confirmed. Start those nodes, accept the current copy of each volume, and add --yes once the records are right.");
+        spec.commandLine()
+            .getErr()
+            .println(
+                "The restore is not confirmed. Start those nodes, accept the current copy of each volume, and add --yes once the records are right.");
         return 1;
       }
     }

@@ -237,7 +237,7 @@ class OperatorCommandsTest {
       assertThat(out.toString().lines()).containsExactly("ok");
       assertThat(err.toString().lines()).containsExactly("notice: " + WithNotice.NOTICE);
       assertThat(NodeSocket.ask(socket, "GET", "/swarm4j/doctor")).isEqualTo("ok");
-      
+
       assertThat(swarm.doctor().check())
           .allMatch(Diagnosis::isHealthy)
           .flatMap(Diagnosis::notices)
@@ -246,7 +246,8 @@ class OperatorCommandsTest {
   }
 
   private static final class WithNotice extends IdleDataPlane {
-    static final Notice NOTICE = new Notice(Notice.Kind.PORT_CLOSED_ON_IPV6, "port 80", "it is closed", "bind it to IPv4");
+    static final Notice NOTICE =
+        new Notice(Notice.Kind.PORT_CLOSED_ON_IPV6, "port 80", "it is closed", "bind it to IPv4");
 
     @Override
     public CompletionStage<List<Notice>> notices() {
@@ -280,7 +281,8 @@ class OperatorCommandsTest {
       assertThat(run("volume", "release", "--engine", socket, "data@w1")).startsWith("0 ");
       swarm.services().awaitConverged("db", limit);
       assertThat(run("doctor", "--engine", socket)).isEqualTo("0 ok");
-      assertThat(run("volume", "confirm-restore", "--engine", socket)).isEqualTo("0 tasks can start with local volumes");
+      assertThat(run("volume", "confirm-restore", "--engine", socket))
+          .isEqualTo("0 tasks can start with local volumes");
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 /**
  * What the swarm knows about one node's copy of a volume, beyond its {@link
  * io.swarm4j.model.Volume}.
+ *
  * <p>Nodes of 0.12.0 read and write this record too. Only they use {@code recovered}, {@code
  * writtenAfter} and {@code startedWithout}, and only they set {@code doubts}.
  *
@@ -61,12 +62,6 @@ public record CopyFacts(
     return new CopyFacts(
         since, born, Map.of(), Map.of(), 0, 0, List.of(), Map.of(), List.of(), Presence.UNSEEN);
   }
-
-
-
-
-
-
 
   /** Checks whether the data of a slot may not be current. The first slot of a job counts as 1. */
   public boolean isInDoubt(SlotKey slot) {

@@ -25,9 +25,14 @@ public final class DataRemedies {
 
   /** Names the nodes of a volume's copies, and the slot that needs it unless that name is empty. */
   public static String where(List<Volume> copies, String slot) {
-    return noun(copies.getFirst().name()) + (slot.isEmpty() ? "" : " of " + slot)
+    return noun(copies.getFirst().name())
+        + (slot.isEmpty() ? "" : " of " + slot)
         + (copies.size() == 1 ? " is on node " : " is on the nodes ")
-        + copies.stream().map(Volume::hostname).sorted().limit(MAX_NODES).collect(Collectors.joining(", "));
+        + copies.stream()
+            .map(Volume::hostname)
+            .sorted()
+            .limit(MAX_NODES)
+            .collect(Collectors.joining(", "));
   }
 
   /** Returns a name together with the word "volume" or "folder". */
@@ -38,14 +43,18 @@ public final class DataRemedies {
   /** Names the constraints of a spec that exclude a node. */
   public static String excludedBy(ServiceSpec spec, @Nullable Node node) {
     List<Constraint> failed =
-        spec.task().placement().constraints().stream().filter(each -> node == null || !each.matches(node)).toList();
+        spec.task().placement().constraints().stream()
+            .filter(each -> node == null || !each.matches(node))
+            .toList();
     return failed.isEmpty()
         ? "belongs to a pool that service " + spec.name() + " does not ask for"
         : "does not satisfy " + constraints(spec, failed);
   }
 
   public static String constraints(ServiceSpec spec, List<Constraint> constraints) {
-    return constraints.stream().map(Constraint::toString).collect(Collectors.joining(", ", "the constraint ", " of service " + spec.name()));
+    return constraints.stream()
+        .map(Constraint::toString)
+        .collect(Collectors.joining(", ", "the constraint ", " of service " + spec.name()));
   }
 
   public static String choose(Volume copy) {
@@ -64,25 +73,33 @@ public final class DataRemedies {
     }
     return "stop the tasks that use it and then copy the data to another node and run "
         + command("accept", copy.scope(), copy.qualifiedName() + " NODE")
-        + ", or " + release(copy.scope(), copy.qualifiedName());
+        + ", or "
+        + release(copy.scope(), copy.qualifiedName());
   }
 
-  /** Returns the advice for data on a removed node. A node that joins does not report its folders. */
+  /**
+   * Returns the advice for data on a removed node. A node that joins does not report its folders.
+   */
   public static String rejoin(Volume copy) {
     String join = "join that machine again under the name " + copy.hostname();
     return EngineVolumeNames.isFolder(copy.name())
-        ? join + " and run " + command("accept", copy.scope(), copy.qualifiedName() + " " + copy.hostname())
+        ? join
+            + " and run "
+            + command("accept", copy.scope(), copy.qualifiedName() + " " + copy.hostname())
         : join;
   }
 
   public static String acceptOrDelete(Volume copy) {
-    return "use it with " + command("accept", copy.scope(), copy.name() + " " + copy.hostname())
+    return "use it with "
+        + command("accept", copy.scope(), copy.name() + " " + copy.hostname())
         + ", or delete it with docker volume rm on that node";
   }
 
   /** Describes a recorded volume that its node lacks, with the remedies. */
   public static String missing(String scope, String volume, String hostname) {
-    return noun(volume) + " is missing on node " + hostname
+    return noun(volume)
+        + " is missing on node "
+        + hostname
         + "; bring its disk or its engine back, or "
         + release(scope, volume + "@" + hostname)
         + "; to restore the files, scale the service to 0 first";
@@ -90,8 +107,12 @@ public final class DataRemedies {
 
   /** Describes a volume that another node has found on shared storage, with the remedies. */
   public static String unshared(String scope, String volume, String hostname) {
-    return "volume " + volume + " was last on shared storage, which node " + hostname
-        + " lacks; create that volume there, or " + release(scope, volume);
+    return "volume "
+        + volume
+        + " was last on shared storage, which node "
+        + hostname
+        + " lacks; create that volume there, or "
+        + release(scope, volume);
   }
 
   public static String restored(String volume) {
@@ -104,12 +125,16 @@ public final class DataRemedies {
   }
 
   private static String release(String scope, String volume) {
-    return "release the volume with " + (scope.isEmpty() ? command("release", scope, volume) : "docker volume rm " + volume)
+    return "release the volume with "
+        + (scope.isEmpty() ? command("release", scope, volume) : "docker volume rm " + volume)
         + " or volumes().release to start without the data";
   }
 
   private static String command(String name, String scope, String arguments) {
-    return (scope.isEmpty() ? "swarm4j volume " + name : "the operator's command swarm4j volume " + name + " --scope " + scope)
-        + " " + arguments;
+    return (scope.isEmpty()
+            ? "swarm4j volume " + name
+            : "the operator's command swarm4j volume " + name + " --scope " + scope)
+        + " "
+        + arguments;
   }
 }

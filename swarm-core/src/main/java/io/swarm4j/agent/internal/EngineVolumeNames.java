@@ -41,7 +41,10 @@ public final class EngineVolumeNames {
     return name.startsWith("/");
   }
 
-  /** Checks whether a volume holds an image's {@code VOLUME} for one slot. No spec names such a volume. */
+  /**
+   * Checks whether a volume holds an image's {@code VOLUME} for one slot. No spec names such a
+   * volume.
+   */
   public static boolean isKept(String name) {
     return KEPT.matcher(name).matches();
   }

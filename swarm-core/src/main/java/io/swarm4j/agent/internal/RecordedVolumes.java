@@ -42,7 +42,12 @@ public final class RecordedVolumes {
   public synchronized void receive(VolumeManifest manifest) {
     List<Held> removed = manifest.removed();
     if (removed == null) {
-      known.keySet().retainAll(manifest.entries().stream().map(VolumeManifest.Entry::volume).collect(Collectors.toSet()));
+      known
+          .keySet()
+          .retainAll(
+              manifest.entries().stream()
+                  .map(VolumeManifest.Entry::volume)
+                  .collect(Collectors.toSet()));
     } else {
       removed.forEach(known::remove);
     }
@@ -51,7 +56,8 @@ public final class RecordedVolumes {
       Known former = known.get(entry.volume());
       boolean same = former != null && former.since == facts.since();
       if (former == null || !same || former.presence != facts.presence()) {
-        boolean givenUp = former != null && same && former.givenUp && facts.presence() != Presence.UNSEEN;
+        boolean givenUp =
+            former != null && same && former.givenUp && facts.presence() != Presence.UNSEEN;
         known.put(entry.volume(), new Known(facts.since(), facts.presence(), ++changes, givenUp));
       }
     }
@@ -82,8 +88,12 @@ public final class RecordedVolumes {
 
   /** Sets whether a user has given a recorded volume up, so that no task waits for it. */
   public synchronized void setGivenUp(Held volume, boolean givenUp) {
-    known.computeIfPresent(volume, (_, record) ->
-        record.givenUp == givenUp ? record : new Known(record.since, record.presence, ++changes, givenUp));
+    known.computeIfPresent(
+        volume,
+        (_, record) ->
+            record.givenUp == givenUp
+                ? record
+                : new Known(record.since, record.presence, ++changes, givenUp));
   }
 
   /** Returns the mark of a listing that begins now, for {@link #sightings}. */
@@ -91,15 +101,22 @@ public final class RecordedVolumes {
     return changes;
   }
 
-  /** Returns the records that differ from a listing, without those that have changed since it began. */
+  /**
+   * Returns the records that differ from a listing, without those that have changed since it began.
+   */
   public synchronized List<VolumeReport.Sighting> sightings(Set<Held> held, long mark) {
     List<VolumeReport.Sighting> all = new ArrayList<>();
     known.forEach((volume, record) -> {
       Presence found = record.presence;
       if (record.givenUp) {
         found = Presence.UNSEEN;
-      } else if (record.change <= mark && !EngineVolumeNames.isFolder(volume.name()) && found != Presence.REPLACED) {
-        found = held.contains(volume) ? Presence.PRESENT : found == Presence.UNSEEN ? found : Presence.MISSING;
+      } else if (record.change <= mark
+          && !EngineVolumeNames.isFolder(volume.name())
+          && found != Presence.REPLACED) {
+        found =
+            held.contains(volume)
+                ? Presence.PRESENT
+                : found == Presence.UNSEEN ? found : Presence.MISSING;
       }
       if (found != record.presence) {
         all.add(new VolumeReport.Sighting(volume, record.since, found, List.of()));

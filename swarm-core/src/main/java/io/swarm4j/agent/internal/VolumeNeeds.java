@@ -21,9 +21,15 @@ public record VolumeNeeds(boolean required, List<Need> volumes, @Nullable Permit
    * @param name the name by which the task mounts the volume, with placeholders expanded
    * @param hold why the leader makes the task wait, or null
    * @param formerWriters the stopping tasks on the node that must end first
-   * @param cache whether the task may start without the data, unless its {@link DataUse} names the volume
+   * @param cache whether the task may start without the data, unless its {@link DataUse} names the
+   *     volume
    */
-  public record Need(String name, boolean writes, @Nullable Hold hold, List<TaskId> formerWriters, boolean cache) {}
+  public record Need(
+      String name,
+      boolean writes,
+      @Nullable Hold hold,
+      List<TaskId> formerWriters,
+      boolean cache) {}
 
   /**
    * The leader's order to wait, unless the volume is on shared storage. Only nodes of 0.12.0 read
@@ -46,6 +52,7 @@ public record VolumeNeeds(boolean required, List<Need> volumes, @Nullable Permit
 
   /** Checks whether the leader makes the task wait. */
   public boolean isHeld() {
-    return (permit != null && permit.reason() != null) || volumes.stream().anyMatch(need -> need.hold() != null);
+    return (permit != null && permit.reason() != null)
+        || volumes.stream().anyMatch(need -> need.hold() != null);
   }
 }

@@ -9,7 +9,8 @@ import io.swarm4j.model.ServiceSpec;
  * the facts that only it knows as labels of the assigned spec.
  *
  * @param swarm the id of the task's swarm, or an empty string if the leader has not named it
- * @param required whether the service has the label {@link #LOCAL_DATA} with the value {@code requires}
+ * @param required whether the service has the label {@link #LOCAL_DATA} with the value {@code
+ *     requires}
  * @param declared whether the service has declared that its volumes have several writers
  */
 public record VolumeSharing(String swarm, boolean required, boolean declared) {
@@ -24,9 +25,7 @@ public record VolumeSharing(String swarm, boolean required, boolean declared) {
   /** Reads the labels of an assigned spec. */
   public static VolumeSharing of(ServiceSpec assigned) {
     return new VolumeSharing(
-        assigned.labels().getOrDefault(SWARM, ""),
-        isRequired(assigned),
-        isDeclared(assigned));
+        assigned.labels().getOrDefault(SWARM, ""), isRequired(assigned), isDeclared(assigned));
   }
 
   public static boolean isDeclared(ServiceSpec spec) {
@@ -58,5 +57,4 @@ public record VolumeSharing(String swarm, boolean required, boolean declared) {
             .withLabel(LOCAL_DATA, isRequired(current) ? "requires" : "prefers")
         : named;
   }
-
 }

@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
  * never be stored as part of a name.
  */
 public record MountSources(
-    ServiceId service, ServiceSpec spec, @Nullable SlotKey slot, @Nullable Task task, @Nullable Node node) {
+    ServiceId service,
+    ServiceSpec spec,
+    @Nullable SlotKey slot,
+    @Nullable Task task,
+    @Nullable Node node) {
   /** The placeholder for the slot, as it remains in a source that was expanded without a slot. */
   public static final String SLOT = "{{.Task.Slot}}";
 
@@ -28,7 +32,8 @@ public record MountSources(
 
   /** Checks whether a mount is a named local volume or a bind mount. */
   public static boolean isOnNode(Mount mount) {
-    return mount.type() == Mount.MountType.BIND || (mount.isLocalData() && !"".equals(mount.source()));
+    return mount.type() == Mount.MountType.BIND
+        || (mount.isLocalData() && !"".equals(mount.source()));
   }
 
   /** Returns the name under which the swarm records a volume, or the path of a bind folder. */
@@ -43,13 +48,16 @@ public record MountSources(
 
   public String expand(String text) {
     // Parsing would dominate the cost of the usual template, which has only this placeholder.
-    String simple = slot == null || !text.contains(SLOT) ? text : text.replace(SLOT, slot.toString());
+    String simple =
+        slot == null || !text.contains(SLOT) ? text : text.replace(SLOT, slot.toString());
     return simple.contains("{{") ? expand(text, true) : simple;
   }
 
   private String expand(String text, boolean withVariables) {
     try {
-      return text.contains("{{") ? Template.of(text).expand("source", new Values(this, withVariables)) : text;
+      return text.contains("{{")
+          ? Template.of(text).expand("source", new Values(this, withVariables))
+          : text;
     } catch (InvalidSpecException leftToTheNode) {
       return text;
     }
@@ -66,7 +74,8 @@ public record MountSources(
             case "Service.Name" -> of.spec.name();
             case "Task.Slot" -> of.slot == null ? null : of.slot.toString();
             case "Task.ID" -> task == null ? null : task.id().toString();
-            case "Task.Name" -> task == null ? null : of.spec.name() + "." + task.slot() + "." + task.id();
+            case "Task.Name" ->
+                task == null ? null : of.spec.name() + "." + task.slot() + "." + task.id();
             default -> node == null ? null : ofNode(node, name);
           };
       return value == null ? "{{." + name + "}}" : value;

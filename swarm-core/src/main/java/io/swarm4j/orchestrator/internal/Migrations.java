@@ -48,11 +48,7 @@ public final class Migrations {
   private static final List<Step> STEPS =
       List.of(
           new Step(3, List.of(Migrations::volumeHomes)),
-          new Step(
-              9,
-              List.of(
-                  Migrations::taskGrants,
-                  Migrations::uncheckedVolumes)),
+          new Step(9, List.of(Migrations::taskGrants, Migrations::uncheckedVolumes)),
           new Step(10, List.of(Migrations::homesOfSingleWriters)),
           new Step(FeatureLevel.OLDEST, List.of()));
 
@@ -182,17 +178,20 @@ public final class Migrations {
   }
 
   /**
-   * Records what the newest task of each single writer shows about its volumes. Earlier versions let
-   * such tasks move freely, so a claim from the time before the label may point to outdated data.
+   * Records what the newest task of each single writer shows about its volumes. Earlier versions
+   * let such tasks move freely, so a claim from the time before the label may point to outdated
+   * data.
    */
   private static Stream<Edit> homesOfSingleWriters(State state) {
     return SingleWriters.services(state).stream()
-        .flatMap(service -> state.slotsOf(service.id()).stream().map(slot -> state.tasksIn(service.id(), slot)))
+        .flatMap(service ->
+            state.slotsOf(service.id()).stream().map(slot -> state.tasksIn(service.id(), slot)))
         .flatMap(slot ->
-            slot.stream().filter(task -> task.status().container() != null).max(Comparator.comparingLong(Task::generation)).stream())
+            slot.stream()
+                .filter(task -> task.status().container() != null)
+                .max(Comparator.comparingLong(Task::generation))
+                .stream())
         .filter(task -> FenceLabels.isSingleWriter(state.specOf(task)))
         .map(task -> tx -> VolumeClaims.ranLast(tx, Objects.requireNonNull(tx.task(task.id()))));
   }
-
-
 }

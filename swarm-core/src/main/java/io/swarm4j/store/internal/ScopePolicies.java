@@ -57,7 +57,6 @@ public final class ScopePolicies {
         : inherited != null ? inherited : scope.featureLevel() >= SWITCHES_LEVEL;
   }
 
-
   /**
    * Returns the effective value of {@link ScopePolicy#checksImages} for a scope. That setting
    * decides whether the scope's access to images is checked with their registries.

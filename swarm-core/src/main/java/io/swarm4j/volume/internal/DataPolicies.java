@@ -20,14 +20,19 @@ import java.util.List;
 public final class DataPolicies {
   private DataPolicies() {}
 
-  /** Checks whether the current spec or a retained earlier one {@linkplain #hasLocalData has local data}. */
+  /**
+   * Checks whether the current spec or a retained earlier one {@linkplain #hasLocalData has local
+   * data}.
+   */
   public static boolean hasLocalDataInAnySpec(Service service) {
     return hasLocalData(service.spec())
         || service.history().stream().anyMatch(revision -> hasLocalData(revision.spec()));
   }
 
-  /** Checks whether a spec mounts a named volume or a bind folder. Even below the volume of a plugin,
-   * the node may keep a volume of the image. */
+  /**
+   * Checks whether a spec mounts a named volume or a bind folder. Even below the volume of a
+   * plugin, the node may keep a volume of the image.
+   */
   public static boolean hasLocalData(ServiceSpec spec) {
     // Uses a plain loop instead of a stream, because this runs for every new task.
     for (Mount mount : spec.task().container().mounts()) {
@@ -39,8 +44,8 @@ public final class DataPolicies {
   }
 
   /**
-   * Checks whether the label of a service, or else the policy of its scope, requires the local data.
-   * The current spec counts, because a change of the label replaces no task.
+   * Checks whether the label of a service, or else the policy of its scope, requires the local
+   * data. The current spec counts, because a change of the label replaces no task.
    */
   static boolean isRequired(State state, Service service) {
     MovePolicy.LocalData policy =
@@ -50,7 +55,9 @@ public final class DataPolicies {
     return policy != MovePolicy.LocalData.PREFERS;
   }
 
-  /** Checks whether a name is a cache, which no service requires or has required until its removal. */
+  /**
+   * Checks whether a name is a cache, which no service requires or has required until its removal.
+   */
   static boolean isCache(State state, VolumeName name) {
     String own = name.service().name();
     return !isRequired(state, name.service())
@@ -63,9 +70,9 @@ public final class DataPolicies {
   }
 
   /**
-   * Checks whether a node is only briefly unable to take tasks. The node is restarting in place, has
-   * yet to register with a new leader, or has crashed and keeps the tasks of the spec. The leader
-   * limits these waits by marking the node as down.
+   * Checks whether a node is only briefly unable to take tasks. The node is restarting in place,
+   * has yet to register with a new leader, or has crashed and keeps the tasks of the spec. The
+   * leader limits these waits by marking the node as down.
    */
   public static boolean isExpectedBack(Node node, ServiceSpec spec) {
     return node.spec().availability() == Node.Availability.ACTIVE
@@ -77,6 +84,7 @@ public final class DataPolicies {
   /** Checks whether the constraints of a spec allow a node. */
   static boolean allows(ServiceSpec spec, Node node) {
     List<Constraint> constraints = spec.task().placement().constraints();
-    return NodeLabels.admits(node, constraints) && constraints.stream().allMatch(each -> each.matches(node));
+    return NodeLabels.admits(node, constraints)
+        && constraints.stream().allMatch(each -> each.matches(node));
   }
 }

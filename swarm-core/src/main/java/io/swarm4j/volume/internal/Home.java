@@ -21,7 +21,12 @@ import org.jspecify.annotations.Nullable;
  * @param reason why the nodes are restricted, or an empty string
  * @param remedy what a user can do to lift the restriction, or an empty string
  */
-public record Home(Kind kind, @Nullable List<NodeId> nodes, @Nullable NodeId preferred, String reason, String remedy) {
+public record Home(
+    Kind kind,
+    @Nullable List<NodeId> nodes,
+    @Nullable NodeId preferred,
+    String reason,
+    String remedy) {
   public static final Home ANYWHERE = new Home(Kind.FREE, null, null, "", "");
 
   /** What a task finds at its home. */
@@ -36,12 +41,16 @@ public record Home(Kind kind, @Nullable List<NodeId> nodes, @Nullable NodeId pre
 
   /** Returns the home of a task that has not started, or that of its successor if it has. */
   public static Home of(State state, Task task) {
-    return DataPolicies.hasLocalData(state.specOf(task)) ? of(state, VolumeName.withKept(state, task)) : ANYWHERE;
+    return DataPolicies.hasLocalData(state.specOf(task))
+        ? of(state, VolumeName.withKept(state, task))
+        : ANYWHERE;
   }
 
   /** Returns the home of a slot's next task, if that task has the given spec. */
   public static Home of(State state, Service service, ServiceSpec spec, SlotKey slot) {
-    return DataPolicies.hasLocalData(spec) ? of(state, VolumeName.withKept(state, service, spec, slot)) : ANYWHERE;
+    return DataPolicies.hasLocalData(spec)
+        ? of(state, VolumeName.withKept(state, service, spec, slot))
+        : ANYWHERE;
   }
 
   static Home of(State state, List<VolumeName> names) {

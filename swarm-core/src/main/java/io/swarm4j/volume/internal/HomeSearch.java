@@ -71,24 +71,33 @@ final class HomeSearch {
     return fresh.isEmpty() || home.isUndecided() ? home : withFresh(home);
   }
 
-  /** Adds a name to the ties, the choices or the fresh volumes. Returns null unless it causes a wait. */
+  /**
+   * Adds a name to the ties, the choices or the fresh volumes. Returns null unless it causes a
+   * wait.
+   */
   private @Nullable Home classify(VolumeName name) {
     Volume own = VolumeClaims.own(state, name);
     List<Volume> current = own == null ? VolumeClaims.current(state, name) : List.of(own);
     if (name.isFolder() && current.isEmpty()) {
       return null;
     } else if (LostRevisions.of(state).unconfirmed()) {
-      return Home.undecided(DataRemedies.restored(name.source()), DataRemedies.confirm(name.scope()));
+      return Home.undecided(
+          DataRemedies.restored(name.source()), DataRemedies.confirm(name.scope()));
     } else if (DataPolicies.isCache(state, name)) {
       preferCache(name, own, current);
       return null;
     } else if (own != null) {
       ties.add(own);
       return VolumeCopies.of(state, own).isInDoubt(name.slot())
-          ? Home.undecided(DataRemedies.where(own) + ", but may not hold the latest data", DataRemedies.choose(own))
+          ? Home.undecided(
+              DataRemedies.where(own) + ", but may not hold the latest data",
+              DataRemedies.choose(own))
           : null;
     }
-    List<Volume> copies = name.isPerNode() ? free(name, current) : onePerSite(current.isEmpty() ? existing(name) : current);
+    List<Volume> copies =
+        name.isPerNode()
+            ? free(name, current)
+            : onePerSite(current.isEmpty() ? existing(name) : current);
     if (copies.isEmpty()) {
       if (!name.isFolder()) {
         fresh.add(name);
@@ -96,9 +105,12 @@ final class HomeSearch {
     } else if (name.isPerNode()) {
       choices.add(copies);
     } else {
-      List<Volume> left = copies.size() == 1 ? copies : copies.stream().filter(this::mayBeAllowed).toList();
+      List<Volume> left =
+          copies.size() == 1 ? copies : copies.stream().filter(this::mayBeAllowed).toList();
       if (left.size() != 1) {
-        return left.isEmpty() ? excluded(copies) : Home.undecided(DataRemedies.where(left), DataRemedies.choose(left.getFirst()));
+        return left.isEmpty()
+            ? excluded(copies)
+            : Home.undecided(DataRemedies.where(left), DataRemedies.choose(left.getFirst()));
       }
       ties.add(left.getFirst());
     }
@@ -117,7 +129,9 @@ final class HomeSearch {
     }
   }
 
-  /** Returns the volumes that nodes have without a record, unless a user has given such copies up. */
+  /**
+   * Returns the volumes that nodes have without a record, unless a user has given such copies up.
+   */
   private List<Volume> existing(VolumeName name) {
     return VolumeMarks.hasFormerCopies(state, name.scope(), name.source())
         ? List.of()
@@ -128,7 +142,8 @@ final class HomeSearch {
   private List<Volume> free(VolumeName name, List<Volume> current) {
     Stream<Volume> all = Stream.concat(current.stream(), existing(name).stream());
     return name.slot() instanceof SlotKey.OnNode(NodeId node)
-        ? all.filter(copy -> copy.home().equals(node) || nodesOf(copy).anyMatch(node::equals)).toList()
+        ? all.filter(copy -> copy.home().equals(node) || nodesOf(copy).anyMatch(node::equals))
+            .toList()
         : all.filter(copy -> !nodesOfOtherSlots().contains(copy.home())).toList();
   }
 
@@ -137,18 +152,25 @@ final class HomeSearch {
     if (nodesOfOtherSlots == null) {
       nodesOfOtherSlots =
           VolumeIndex.claimedBy(state, first.scope(), spec.name()).stream()
-              .filter(copy -> copy.claims().stream().filter(first::isOfService).noneMatch(claim -> claim.slot().equals(first.slot())))
-              .filter(copy -> copy.claims().stream().filter(first::isOfService).anyMatch(this::isStillMounted))
+              .filter(copy ->
+                  copy.claims().stream()
+                      .filter(first::isOfService)
+                      .noneMatch(claim -> claim.slot().equals(first.slot())))
+              .filter(copy ->
+                  copy.claims().stream().filter(first::isOfService).anyMatch(this::isStillMounted))
               .map(Volume::home)
               .collect(Collectors.toSet());
     }
     return nodesOfOtherSlots;
   }
 
-  /** Checks whether a replica still needs a record, which it keeps even if its spec drops the mount. */
+  /**
+   * Checks whether a replica still needs a record, which it keeps even if its spec drops the mount.
+   */
   private boolean isStillMounted(Volume.Claim claim) {
     return claim.slot() instanceof SlotKey.Numbered
-        && VolumeName.withKept(state, first.service(), spec, claim.slot()).stream().anyMatch(name -> name.isOfSlot(claim));
+        && VolumeName.withKept(state, first.service(), spec, claim.slot()).stream()
+            .anyMatch(name -> name.isOfSlot(claim));
   }
 
   private List<Volume> onePerSite(List<Volume> copies) {
@@ -160,7 +182,9 @@ final class HomeSearch {
     return Sites.nodesOf(state, copy, spec).stream().map(Node::id);
   }
 
-  /** Checks whether the constraints allow a node with the copy. Those of a removed node are unknown. */
+  /**
+   * Checks whether the constraints allow a node with the copy. Those of a removed node are unknown.
+   */
   private boolean mayBeAllowed(Volume copy) {
     List<Node> nodes = Sites.nodesOf(state, copy, spec);
     return nodes.isEmpty() || nodes.stream().anyMatch(node -> DataPolicies.allows(spec, node));
@@ -168,7 +192,9 @@ final class HomeSearch {
 
   private Home excluded(List<Volume> copies) {
     return Home.undecided(
-        DataRemedies.where(copies) + ", which " + DataRemedies.excludedBy(spec, state.node(copies.getFirst().home())),
+        DataRemedies.where(copies)
+            + ", which "
+            + DataRemedies.excludedBy(spec, state.node(copies.getFirst().home())),
         "change the constraints, or " + DataRemedies.move(copies.getFirst()));
   }
 
@@ -178,11 +204,14 @@ final class HomeSearch {
     List<List<Volume>> needed = new ArrayList<>(choices);
     ties.forEach(tie -> needed.add(List.of(tie)));
     for (List<Volume> copies : needed) {
-      Set<String> sites = copies.stream().map(copy -> Sites.of(state, copy, spec)).collect(Collectors.toSet());
-      List<Volume> left = places.stream().filter(copy -> sites.contains(Sites.of(state, copy, spec))).toList();
+      Set<String> sites =
+          copies.stream().map(copy -> Sites.of(state, copy, spec)).collect(Collectors.toSet());
+      List<Volume> left =
+          places.stream().filter(copy -> sites.contains(Sites.of(state, copy, spec))).toList();
       if (left.isEmpty()) {
         return Home.undecided(
-            DataRemedies.where(places) + ", but " + DataRemedies.where(copies), DataRemedies.move(copies.getFirst()));
+            DataRemedies.where(places) + ", but " + DataRemedies.where(copies),
+            DataRemedies.move(copies.getFirst()));
       }
       places = left;
     }
@@ -193,7 +222,8 @@ final class HomeSearch {
     // A renamed service finds the data of each slot under the slot's number.
     places =
         allowed.stream()
-            .filter(copy -> copy.claims().stream().anyMatch(claim -> claim.slot().equals(first.slot())))
+            .filter(
+                copy -> copy.claims().stream().anyMatch(claim -> claim.slot().equals(first.slot())))
             .findFirst()
             .map(List::of)
             .orElse(allowed);
@@ -215,8 +245,14 @@ final class HomeSearch {
             nodes,
             places.size() == 1 && nodes.contains(copy.home()) ? copy.home() : null,
             DataRemedies.where(places, slot),
-            (isCrowded(copy) ? "remove max_replicas_per_node, because another replica has its data there" : "make that node available")
-                + ", or " + DataRemedies.move(copy) + "; a cache needs the label " + VolumeSharing.LOCAL_DATA + "=prefers");
+            (isCrowded(copy)
+                    ? "remove max_replicas_per_node, because another replica has its data there"
+                    : "make that node available")
+                + ", or "
+                + DataRemedies.move(copy)
+                + "; a cache needs the label "
+                + VolumeSharing.LOCAL_DATA
+                + "=prefers");
   }
 
   /** Checks whether the limit of one replica for each node leaves no room beside a copy. */
@@ -226,20 +262,28 @@ final class HomeSearch {
         && VolumeIndex.claimedBy(state, first.scope(), spec.name()).stream()
             .filter(other -> other.home().equals(copy.home()))
             .flatMap(other -> other.claims().stream())
-            .anyMatch(claim -> first.isOfService(claim) && !claim.slot().equals(first.slot()) && isStillMounted(claim));
+            .anyMatch(claim ->
+                first.isOfService(claim)
+                    && !claim.slot().equals(first.slot())
+                    && isStillMounted(claim));
   }
 
-  /** Narrows a home to the nodes on which the fresh volumes may be created. Null permits every node. */
+  /**
+   * Narrows a home to the nodes on which the fresh volumes may be created. Null permits every node.
+   */
   private Home withFresh(@Nullable Home tied) {
     Map<NodeId, Volume> former = new LinkedHashMap<>();
-    fresh.forEach(name -> formerCopies(name).forEach(copy -> nodesOf(copy).forEach(node -> former.put(node, copy))));
+    fresh.forEach(name ->
+        formerCopies(name).forEach(copy -> nodesOf(copy).forEach(node -> former.put(node, copy))));
     VolumeNeighbors neighbors = VolumeNeighbors.of(state, fresh);
     Set<NodeId> reserved = tied == null ? reservedByOtherSlots() : Set.of();
     if (former.isEmpty() && reserved.isEmpty() && !neighbors.restrict()) {
       return tied != null ? tied : new Home(Home.Kind.NEW, null, neighbors.preferred(), "", "");
     }
     List<Node> own =
-        (first.slot() instanceof SlotKey.OnNode(NodeId node) ? Stream.ofNullable(state.node(node)) : state.nodes().stream())
+        (first.slot() instanceof SlotKey.OnNode(NodeId node)
+                ? Stream.ofNullable(state.node(node))
+                : state.nodes().stream())
             .filter(node -> tied == null ? DataPolicies.allows(spec, node) : tied.admits(node.id()))
             .toList();
     if (own.isEmpty()) {
@@ -251,7 +295,8 @@ final class HomeSearch {
           (tied == null ? "" : tied.reason() + ", and ") + neighbors.conflict(spec),
           "change the constraints, or use shared storage");
     }
-    List<NodeId> usable = common.stream().map(Node::id).filter(node -> !former.containsKey(node)).toList();
+    List<NodeId> usable =
+        common.stream().map(Node::id).filter(node -> !former.containsKey(node)).toList();
     if (usable.isEmpty()) {
       Volume copy = Objects.requireNonNull(former.get(common.getFirst().id()));
       return Home.undecided(
@@ -262,22 +307,29 @@ final class HomeSearch {
       return new Home(Home.Kind.TIED, usable, tied.preferred(), tied.reason(), tied.remedy());
     }
     Volume beside = neighbors.existing();
-    List<NodeId> together = beside == null ? List.of() : nodesOf(beside).filter(usable::contains).toList();
+    List<NodeId> together =
+        beside == null ? List.of() : nodesOf(beside).filter(usable::contains).toList();
     if (beside != null && !together.isEmpty()) {
       return new Home(
           Home.Kind.NEW,
           together,
           null,
-          "one task needs volume " + fresh.getFirst().source() + " beside another, and " + DataRemedies.where(beside),
+          "one task needs volume "
+              + fresh.getFirst().source()
+              + " beside another, and "
+              + DataRemedies.where(beside),
           "make that node available, or " + DataRemedies.move(beside));
     }
     List<NodeId> unreserved = usable.stream().filter(node -> !reserved.contains(node)).toList();
-    String subject = former.isEmpty() ? fresh.getFirst().source() : former.values().iterator().next().name();
+    String subject =
+        former.isEmpty() ? fresh.getFirst().source() : former.values().iterator().next().name();
     return new Home(
         Home.Kind.NEW,
         unreserved.size() == own.size() ? null : unreserved,
         neighbors.preferred(),
-        "volume " + subject + " needs a node that all its services allow, and that has no other copy",
+        "volume "
+            + subject
+            + " needs a node that all its services allow, and that has no other copy",
         "make such a node available, or " + DataRemedies.choose(first.scope(), subject));
   }
 
@@ -285,26 +337,39 @@ final class HomeSearch {
   private List<Volume> formerCopies(VolumeName name) {
     List<Volume> records = VolumeIndex.named(state, name.scope(), name.source());
     Set<String> inUse =
-        records.stream().filter(copy -> !copy.claims().isEmpty()).map(copy -> Sites.of(state, copy, spec)).collect(Collectors.toSet());
-    return Stream.concat(records.stream().filter(this::mayExist), unrecorded.copiesOf(name.scope(), name.source()).stream())
+        records.stream()
+            .filter(copy -> !copy.claims().isEmpty())
+            .map(copy -> Sites.of(state, copy, spec))
+            .collect(Collectors.toSet());
+    return Stream.concat(
+            records.stream().filter(this::mayExist),
+            unrecorded.copiesOf(name.scope(), name.source()).stream())
         .filter(copy -> !inUse.contains(Sites.of(state, copy, spec)))
         .toList();
   }
 
-  /** Checks whether a record's node has reported the volume, or the record is older than such reports. */
+  /**
+   * Checks whether a record's node has reported the volume, or the record is older than such
+   * reports.
+   */
   private boolean mayExist(Volume copy) {
     CopyFacts facts = VolumeCopies.of(state, copy);
     return facts.presence() != CopyFacts.Presence.UNSEEN || facts.since() == 0;
   }
 
-  /** Returns the nodes with the data of other slots that have no task there to keep this slot away. */
+  /**
+   * Returns the nodes with the data of other slots that have no task there to keep this slot away.
+   */
   private Set<NodeId> reservedByOtherSlots() {
     if (!first.isPerNode() || first.slot() instanceof SlotKey.OnNode) {
       return Set.of();
     }
     Set<NodeId> reserved = new HashSet<>(nodesOfOtherSlots());
     state.tasksOf(first.service().id()).stream()
-        .filter(task -> task.isDesiredAlive() && !task.state().isBefore(TaskState.ASSIGNED) && !task.slot().equals(first.slot()))
+        .filter(task ->
+            task.isDesiredAlive()
+                && !task.state().isBefore(TaskState.ASSIGNED)
+                && !task.slot().equals(first.slot()))
         .forEach(task -> reserved.remove(task.nodeId()));
     return reserved;
   }

@@ -46,7 +46,8 @@ public final class HomeWatch {
     }
     if (!keys.containsKey(task.id())) {
       List<Object> own = new ArrayList<>(List.of(task.serviceId(), task.id()));
-      VolumeName.withKept(state, task).forEach(name -> own.add(List.of(task.scope(), name.source())));
+      VolumeName.withKept(state, task)
+          .forEach(name -> own.add(List.of(task.scope(), name.source())));
       keys.put(task.id(), own);
       own.forEach(key -> byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(task.id()));
     }
@@ -55,7 +56,8 @@ public final class HomeWatch {
   public void remove(TaskId task) {
     held.remove(task);
     for (Object key : Objects.requireNonNullElse(keys.remove(task), List.of())) {
-      byKey.computeIfPresent(key, (_, tasks) -> tasks.remove(task) && tasks.isEmpty() ? null : tasks);
+      byKey.computeIfPresent(
+          key, (_, tasks) -> tasks.remove(task) && tasks.isEmpty() ? null : tasks);
     }
   }
 
@@ -66,7 +68,9 @@ public final class HomeWatch {
       if (concernsAll(change)) {
         return new LinkedHashSet<>(keys.keySet());
       }
-      Stream.concat(Stream.ofNullable(change.before()), Stream.ofNullable(change.after())).flatMap(object -> keysOf(object, state)).forEach(touched::add);
+      Stream.concat(Stream.ofNullable(change.before()), Stream.ofNullable(change.after()))
+          .flatMap(object -> keysOf(object, state))
+          .forEach(touched::add);
     }
     Set<TaskId> found = new LinkedHashSet<>(touched.isEmpty() ? Set.of() : held);
     touched.forEach(key -> found.addAll(byKey.getOrDefault(key, Set.of())));
@@ -79,7 +83,9 @@ public final class HomeWatch {
   }
 
   private static boolean concernsLists(Change change) {
-    return UnrecordedVolumes.concern(change) || LostRevisions.concern(change) || VolumeMarks.concern(change);
+    return UnrecordedVolumes.concern(change)
+        || LostRevisions.concern(change)
+        || VolumeMarks.concern(change);
   }
 
   private static boolean concernsAll(Change change) {
@@ -99,10 +105,14 @@ public final class HomeWatch {
       case Service service ->
           Stream.concat(
               Stream.of(service.id()),
-              VolumeName.of(service, service.spec(), new SlotKey.Numbered(1)).stream().map(name -> List.of(service.scope(), name.source())));
-      case StoredRecord record when VolumeCopies.RECORDS.includes(record) -> keysOf(state.volume(VolumeId.parse(record.name())), state);
-      case StoredRecord record -> Stream.ofNullable(ServerClaims.in(record)).map(ServerClaims.Claim::task);
-      case Task task when !task.isDesiredAlive() -> Stream.of(task.id()); // A held task may be waiting for it.
+              VolumeName.of(service, service.spec(), new SlotKey.Numbered(1)).stream()
+                  .map(name -> List.of(service.scope(), name.source())));
+      case StoredRecord record when VolumeCopies.RECORDS.includes(record) ->
+          keysOf(state.volume(VolumeId.parse(record.name())), state);
+      case StoredRecord record ->
+          Stream.ofNullable(ServerClaims.in(record)).map(ServerClaims.Claim::task);
+      case Task task when !task.isDesiredAlive() ->
+          Stream.of(task.id()); // A held task may be waiting for it.
       case null, default -> Stream.empty();
     };
   }

@@ -69,7 +69,8 @@ public final class LastSlots {
   private static NavigableSet<Integer> current(State state, Service service) {
     return state.slotsOf(service.id()).stream()
         .filter(slot -> !service.isCanary(slot) && exists(state, service, slot))
-        .flatMap(slot -> slot instanceof SlotKey.Numbered(int number) ? Stream.of(number) : Stream.empty())
+        .flatMap(slot ->
+            slot instanceof SlotKey.Numbered(int number) ? Stream.of(number) : Stream.empty())
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
@@ -99,7 +100,8 @@ public final class LastSlots {
         slots.last() == 1
             && VolumeIndex.claimedBy(tx, service.scope(), service.name()).stream()
                 .flatMap(volume -> volume.claims().stream())
-                .allMatch(claim -> !(claim.slot() instanceof SlotKey.Numbered(int number) && number > 1));
+                .allMatch(
+                    claim -> !(claim.slot() instanceof SlotKey.Numbered(int number) && number > 1));
     for (VolumeName name : names(tx, service, spec)) {
       List<Stop> stops = new ArrayList<>(stops(tx, service.scope(), name));
       if (onlyFirst && stops.isEmpty()) {
@@ -139,7 +141,6 @@ public final class LastSlots {
         .orElse(null);
   }
 
-
   /**
    * Checks whether a stop is the service's own, or that of a removed writer whose data it takes
    * over.
@@ -151,14 +152,17 @@ public final class LastSlots {
             && stop.writes()
             && (other == null || other.isRemoved())
             && stop.sources().entrySet().stream()
-                .allMatch(slot ->
-                    name.in(new SlotKey.Numbered(slot.getKey())).equals(slot.getValue())));
+                .allMatch(
+                    slot -> name.in(new SlotKey.Numbered(slot.getKey())).equals(slot.getValue())));
   }
 
   private static List<VolumeName> names(State state, Service service, ServiceSpec spec) {
     return VolumeName.of(service, spec, FIRST).stream()
         .filter(name -> VolumeClaims.canRecord(state, name))
-        .filter(name -> !name.isFolder() || !VolumeIndex.claimedBy(state, service.scope(), service.name()).isEmpty() || !VolumeClaims.current(state, name).isEmpty())
+        .filter(name ->
+            !name.isFolder()
+                || !VolumeIndex.claimedBy(state, service.scope(), service.name()).isEmpty()
+                || !VolumeClaims.current(state, name).isEmpty())
         .toList();
   }
 
@@ -168,8 +172,7 @@ public final class LastSlots {
   }
 
   private static UUID key(String scope, VolumeName name) {
-    return UUID.nameUUIDFromBytes(
-        (scope + "/" + name.source()).getBytes(StandardCharsets.UTF_8));
+    return UUID.nameUUIDFromBytes((scope + "/" + name.source()).getBytes(StandardCharsets.UTF_8));
   }
 
   /** Forgets the stops of which no slot has a copy any more. */

@@ -48,7 +48,7 @@ public final class ManifestSender {
 
   /** Reads the node's probes and the given volumes again, which may have been released. */
   void update(View view, Set<VolumeId> volumes) {
-    
+
     for (VolumeId id : volumes) {
       Volume volume = view.volume(id);
       Entry entry =

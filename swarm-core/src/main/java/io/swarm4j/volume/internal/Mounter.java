@@ -25,9 +25,11 @@ record Mounter(Service service, SlotKey slot) {
       found.add(new Mounter(service, new SlotKey.Numbered(service.spec().mode().isJob() ? 0 : 1)));
     }
     for (Matcher number = NUMBER.matcher(name); number.find(); ) {
-      String template = name.substring(0, number.start(1)) + MountSources.SLOT + name.substring(number.end(1));
+      String template =
+          name.substring(0, number.start(1)) + MountSources.SLOT + name.substring(number.end(1));
       SlotKey slot = new SlotKey.Numbered(Integer.parseInt(number.group(1)));
-      VolumeIndex.mounting(state, scope, template).forEach(service -> found.add(new Mounter(service, slot)));
+      VolumeIndex.mounting(state, scope, template)
+          .forEach(service -> found.add(new Mounter(service, slot)));
     }
     return found;
   }

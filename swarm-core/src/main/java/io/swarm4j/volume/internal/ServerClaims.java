@@ -53,7 +53,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServerClaims {
   private static final RecordKind<Claim> RECORDS =
-      RecordKind.of(StoredRecord.RESERVED + "server-claim", RecordFormat.encoded(Claim.class)).fromAnyScope();
+      RecordKind.of(StoredRecord.RESERVED + "server-claim", RecordFormat.encoded(Claim.class))
+          .fromAnyScope();
 
   private static final int DIGEST_BYTES = 16;
 
@@ -67,7 +68,13 @@ public final class ServerClaims {
    * @param rival the task that keeps this claim from being granted, or null
    */
   public record Claim(
-      TaskId task, NodeId node, String name, Map<String, String> places, List<String> kept, boolean granted, @Nullable TaskId rival) {
+      TaskId task,
+      NodeId node,
+      String name,
+      Map<String, String> places,
+      List<String> kept,
+      boolean granted,
+      @Nullable TaskId rival) {
     public Claim decided(boolean isGranted, @Nullable TaskId newRival) {
       return new Claim(task, node, name, places, kept, isGranted, newRival);
     }
@@ -79,12 +86,18 @@ public final class ServerClaims {
     public boolean blocks(State state, Claim other) {
       Node own = state.node(node);
       return own != null
-          && (own.status().state() != Node.NodeState.DOWN || node.equals(other.node) || !Sites.shareAll(state, node, other.node));
+          && (own.status().state() != Node.NodeState.DOWN
+              || node.equals(other.node)
+              || !Sites.shareAll(state, node, other.node));
     }
 
     /** Returns the source of the data that another claim covers too, or null if there is none. */
     public @Nullable String sharedWith(Claim other) {
-      return places.keySet().stream().filter(other.places::containsKey).map(places::get).findFirst().orElse(null);
+      return places.keySet().stream()
+          .filter(other.places::containsKey)
+          .map(places::get)
+          .findFirst()
+          .orElse(null);
     }
   }
 
@@ -97,7 +110,9 @@ public final class ServerClaims {
 
   /** Returns the claim in a stored object, or null if the object is of another kind. */
   public static @Nullable Claim in(@Nullable StoreObject object) {
-    return object instanceof StoredRecord record && RECORDS.includes(record) ? RECORDS.read(record) : null;
+    return object instanceof StoredRecord record && RECORDS.includes(record)
+        ? RECORDS.read(record)
+        : null;
   }
 
   public static List<Claim> all(State state) {
@@ -147,7 +162,10 @@ public final class ServerClaims {
     ServiceSpec spec = SharedStorage.specOf(state, task);
     MountSources sources = new MountSources(task.serviceId(), spec, task.slot(), task, node);
     Map<String, Mount> byTarget = new HashMap<>();
-    spec.task().container().mounts().forEach(mount -> byTarget.put(FenceLabels.normalized(mount.target()), mount));
+    spec.task()
+        .container()
+        .mounts()
+        .forEach(mount -> byTarget.put(FenceLabels.normalized(mount.target()), mount));
     Map<String, String> places = new TreeMap<>();
     List<String> kept = new ArrayList<>();
     for (DataUse.Data data : use.data()) {
@@ -177,13 +195,18 @@ public final class ServerClaims {
         folders.add(FenceLabels.normalized(data.target()));
       }
     }
-    for (Volume copy : exists ? VolumeIndex.claimedBy(tx, service, task.slot()) : List.<Volume>of()) {
-      if (EngineVolumeNames.isKept(copy.name()) && names.stream().noneMatch(name -> name.source().equals(copy.name()))) {
+    for (Volume copy :
+        exists ? VolumeIndex.claimedBy(tx, service, task.slot()) : List.<Volume>of()) {
+      if (EngineVolumeNames.isKept(copy.name())
+          && names.stream().noneMatch(name -> name.source().equals(copy.name()))) {
         VolumeClaims.removeClaims(tx, copy, _ -> true); // The slot no longer has that VOLUME.
       }
     }
-    VolumeName.of(tx, task).stream().filter(name -> name.isFolder() && name.canHaveRecord())
-        .filter(name -> name.mounts().stream().anyMatch(mount -> folders.contains(FenceLabels.normalized(mount.target()))))
+    VolumeName.of(tx, task).stream()
+        .filter(name -> name.isFolder() && name.canHaveRecord())
+        .filter(name ->
+            name.mounts().stream()
+                .anyMatch(mount -> folders.contains(FenceLabels.normalized(mount.target()))))
         .filter(name -> exists || !VolumeClaims.isRecordedOn(tx, name, node))
         .forEach(names::add);
     for (VolumeName name : names) {
@@ -214,7 +237,10 @@ public final class ServerClaims {
     if (rival == null || source == null) {
       String first = claim.places().values().stream().findFirst().orElse(null);
       return first != null && LostRevisions.of(state).unconfirmed()
-          ? new VolumeNeeds.Permit(false, new Reason.AwaitingVolume(first), DataRemedies.restored(first) + "; " + DataRemedies.confirm(task.scope()))
+          ? new VolumeNeeds.Permit(
+              false,
+              new Reason.AwaitingVolume(first),
+              DataRemedies.restored(first) + "; " + DataRemedies.confirm(task.scope()))
           : new VolumeNeeds.Permit(false, null, "");
     }
     Task other = state.task(rival.task());
@@ -224,13 +250,25 @@ public final class ServerClaims {
       return new VolumeNeeds.Permit(
           false,
           new Reason.AwaitingStorage(rival.task()),
-          "task " + rival.name() + " may still run on " + DataRemedies.noun(source) + ", on node " + node.hostname()
-              + "; bring that node back, or switch it off and run docker node rm --force " + node.hostname()
-              + "; the label " + FenceLabels.SINGLE_WRITER + " makes such a failover automatic");
-    } else if (other == null || !other.isDesiredAlive() || (other.serviceId().equals(task.serviceId()) && other.slot().equals(task.slot()))) {
-      return new VolumeNeeds.Permit(false, new Reason.AwaitingPredecessor(rival.task()), what + ", and must stop first");
+          "task "
+              + rival.name()
+              + " may still run on "
+              + DataRemedies.noun(source)
+              + ", on node "
+              + node.hostname()
+              + "; bring that node back, or switch it off and run docker node rm --force "
+              + node.hostname()
+              + "; the label "
+              + FenceLabels.SINGLE_WRITER
+              + " makes such a failover automatic");
+    } else if (other == null
+        || !other.isDesiredAlive()
+        || (other.serviceId().equals(task.serviceId()) && other.slot().equals(task.slot()))) {
+      return new VolumeNeeds.Permit(
+          false, new Reason.AwaitingPredecessor(rival.task()), what + ", and must stop first");
     }
-    return new VolumeNeeds.Permit(false, new Reason.AwaitingStorage(rival.task()), what + "; " + remedy(state, task, other));
+    return new VolumeNeeds.Permit(
+        false, new Reason.AwaitingStorage(rival.task()), what + "; " + remedy(state, task, other));
   }
 
   /** Returns the advice for a task that cannot run beside another one. */
@@ -240,25 +278,38 @@ public final class ServerClaims {
     String stack = own.labels().get(Quota.NAMESPACE);
     String advice;
     if (other.serviceId().equals(task.serviceId())) {
-      // A limit for each node moves no slot that has a record, and does not separate users of a share.
-      List<VolumeName> local = VolumeName.of(state, task).stream().filter(name -> VolumeClaims.canRecord(state, name)).toList();
+      // A limit for each node moves no slot that has a record, and does not separate users of a
+      // share.
+      List<VolumeName> local =
+          VolumeName.of(state, task).stream()
+              .filter(name -> VolumeClaims.canRecord(state, name))
+              .toList();
       boolean mayMove =
           Objects.equals(task.nodeId(), other.nodeId())
               && own.task().container().mounts().stream().noneMatch(SharedStorage::isNetworkVolume)
               && !local.isEmpty()
               && local.stream().allMatch(name -> VolumeClaims.own(state, name) == null);
-      advice = "give each replica its own data with " + (mayMove ? "max_replicas_per_node: 1, or with " : "")
-          + "{{.Task.Slot}} in the name of a new volume";
+      advice =
+          "give each replica its own data with "
+              + (mayMove ? "max_replicas_per_node: 1, or with " : "")
+              + "{{.Task.Slot}} in the name of a new volume";
     } else {
-      advice = "stop it with docker service rm " + rival.name()
-          + (stack != null && stack.equals(rival.labels().get(Quota.NAMESPACE))
-              ? ", or deploy with Leftovers.PRUNE or --prune if that service has left the stack's file"
-              : "");
+      advice =
+          "stop it with docker service rm "
+              + rival.name()
+              + (stack != null && stack.equals(rival.labels().get(Quota.NAMESPACE))
+                  ? ", or deploy with Leftovers.PRUNE or --prune if that service has left the stack's file"
+                  : "");
     }
-    return advice + "; only if the program can share its files, set the label " + VolumeSharing.LABEL + "=true, which destroys a database";
+    return advice
+        + "; only if the program can share its files, set the label "
+        + VolumeSharing.LABEL
+        + "=true, which destroys a database";
   }
 
-  /** Returns the name of a slot's mount that has a certain source, or null if it has no such mount. */
+  /**
+   * Returns the name of a slot's mount that has a certain source, or null if it has no such mount.
+   */
   private static @Nullable VolumeName mountOf(Service service, SlotKey slot, String source) {
     return VolumeName.of(service, service.spec(), slot).stream()
         .filter(name -> name.source().equals(source) && name.isWritten())
@@ -273,7 +324,8 @@ public final class ServerClaims {
    * @param onlyRunning whether to leave out a replica that waits for the other
    */
   public static String sharingReplicas(State state, Service service, boolean onlyRunning) {
-    if (VolumeSharing.isDeclared(service.spec()) || service.spec().task().container().mounts().isEmpty()) {
+    if (VolumeSharing.isDeclared(service.spec())
+        || service.spec().task().container().mounts().isEmpty()) {
       return "";
     }
     Map<String, Task> users = new HashMap<>();
@@ -283,10 +335,19 @@ public final class ServerClaims {
         continue;
       }
       for (Map.Entry<String, String> place : claim.places().entrySet()) {
-        Task other = keepsSharing(state, service, task, place.getValue()) ? users.putIfAbsent(place.getKey(), task) : null;
+        Task other =
+            keepsSharing(state, service, task, place.getValue())
+                ? users.putIfAbsent(place.getKey(), task)
+                : null;
         if (other != null && !other.slot().equals(task.slot())) {
-          return "the tasks " + state.nameOf(other) + " and " + state.nameOf(task) + " run the same server on "
-              + DataRemedies.noun(place.getValue()) + "; " + remedy(state, task, other);
+          return "the tasks "
+              + state.nameOf(other)
+              + " and "
+              + state.nameOf(task)
+              + " run the same server on "
+              + DataRemedies.noun(place.getValue())
+              + "; "
+              + remedy(state, task, other);
         }
       }
     }
@@ -297,9 +358,17 @@ public final class ServerClaims {
   private static boolean keepsSharing(State state, Service service, Task task, String source) {
     boolean isWritten =
         service.spec().task().container().mounts().stream()
-            .anyMatch(mount -> !mount.readOnly() && MountSources.of(service.id(), service.spec(), task.slot()).nameOf(mount).equals(source));
+            .anyMatch(mount ->
+                !mount.readOnly()
+                    && MountSources.of(service.id(), service.spec(), task.slot())
+                        .nameOf(mount)
+                        .equals(source));
     VolumeName name = mountOf(service, task.slot(), source);
-    boolean leaves = name != null && name.isPerNode() && VolumeClaims.canRecord(state, name) && VolumeClaims.own(state, name) == null;
+    boolean leaves =
+        name != null
+            && name.isPerNode()
+            && VolumeClaims.canRecord(state, name)
+            && VolumeClaims.own(state, name) == null;
     return isWritten && !leaves;
   }
 }

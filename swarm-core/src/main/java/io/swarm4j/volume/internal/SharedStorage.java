@@ -113,7 +113,9 @@ public record SharedStorage(List<String> written, List<String> exclusive) {
   /** Returns the places of a mount, of which the last identifies the storage best. */
   static List<String> places(MountSources sources, Mount mount) {
     UnaryOperator<String> path =
-        text -> FenceLabels.normalized(sources.expand(text + "/" + Objects.toString(mount.subpath(), "")));
+        text ->
+            FenceLabels.normalized(
+                sources.expand(text + "/" + Objects.toString(mount.subpath(), "")));
     String source = path.apply(String.valueOf(mount.source()));
     if (mount.type() == Mount.MountType.BIND) {
       return List.of("path" + source);

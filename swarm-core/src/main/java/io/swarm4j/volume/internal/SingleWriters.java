@@ -81,7 +81,8 @@ public final class SingleWriters {
 
   private static String digest(State state, Task task, Mount mount) {
     List<String> places =
-        SharedStorage.places(MountSources.of(task.serviceId(), state.specOf(task), task.slot()), mount);
+        SharedStorage.places(
+            MountSources.of(task.serviceId(), state.specOf(task), task.slot()), mount);
     return HexFormat.of().formatHex(Sha256.of(places.get(places.size() - 1)), 0, 8);
   }
 }

@@ -18,7 +18,9 @@ final class Sites {
   /** Returns the site of a node, as it counts for the volumes of a spec in a scope. */
   static String of(Node node, ServiceSpec spec, String scope) {
     String projects = node.description().engineLabels().get(VolumeSites.PROJECTS);
-    return projects != null && scope.isEmpty() && ComposeProject.includes(spec) ? projects : of(node);
+    return projects != null && scope.isEmpty() && ComposeProject.includes(spec)
+        ? projects
+        : of(node);
   }
 
   /** Returns the site of a node, as it counts for all volumes. */
@@ -44,7 +46,8 @@ final class Sites {
         site.equals(home.id().toString())
             ? Stream.empty()
             : state.nodes().stream()
-                .filter(node -> !node.id().equals(home.id()) && site.equals(of(node, spec, copy.scope())));
+                .filter(node ->
+                    !node.id().equals(home.id()) && site.equals(of(node, spec, copy.scope())));
     return Stream.concat(Stream.of(home), peers).toList();
   }
 
@@ -60,7 +63,8 @@ final class Sites {
     return Stream.concat(
             Stream.of(copy),
             VolumeIndex.named(state, copy.scope(), copy.name()).stream()
-                .filter(other -> !other.id().equals(copy.id()) && shareAll(state, other.home(), copy.home())))
+                .filter(other ->
+                    !other.id().equals(copy.id()) && shareAll(state, other.home(), copy.home())))
         .toList();
   }
 }

@@ -37,7 +37,9 @@ record StartConditions(State state, Map<NodeId, Map<List<String>, List<Task>>> s
     Home home = Home.of(state, names);
     List<VolumeNeeds.Need> needs = new ArrayList<>();
     for (VolumeName name : names) {
-      if (node != null && name.canHaveRecord() && !(name.isFolder() && VolumeClaims.current(state, name).isEmpty())) {
+      if (node != null
+          && name.canHaveRecord()
+          && !(name.isFolder() && VolumeClaims.current(state, name).isEmpty())) {
         boolean cache = DataPolicies.isCache(state, name);
         String hold = hold(task, node, name, home, cache);
         needs.add(
@@ -49,7 +51,8 @@ record StartConditions(State state, Map<NodeId, Map<List<String>, List<Task>>> s
                 cache || EngineVolumeNames.isKept(name.source()) || name.isOnDevice()));
       }
     }
-    return new VolumeNeeds(needs.stream().anyMatch(need -> !need.cache()), needs, ServerClaims.permit(state, task));
+    return new VolumeNeeds(
+        needs.stream().anyMatch(need -> !need.cache()), needs, ServerClaims.permit(state, task));
   }
 
   /** Returns why a task must not get a volume on its node, or null if it may. */
@@ -59,7 +62,9 @@ record StartConditions(State state, Map<NodeId, Map<List<String>, List<Task>>> s
       return "the former volume " + volume + " is being deleted";
     } else if (!VolumeClaims.canRecord(state, name)) {
       // The node ignores this hold if it finds the volume on shared storage.
-      return cache || name.isLabelled() ? null : DataRemedies.unshared(task.scope(), volume, node.hostname());
+      return cache || name.isLabelled()
+          ? null
+          : DataRemedies.unshared(task.scope(), volume, node.hostname());
     } else if (!home.admits(node.id())) {
       return home.text();
     } else if (cache || name.isFolder() || EngineVolumeNames.isKept(volume)) {
@@ -67,10 +72,16 @@ record StartConditions(State state, Map<NodeId, Map<List<String>, List<Task>>> s
     }
     Volume copy = VolumeClaims.on(state, task.scope(), volume, node);
     if (VolumeCopies.of(state, copy).presence() == CopyFacts.Presence.REPLACED) {
-      return "volume " + volume + " was missing on node " + node.hostname()
-          + ", and a task has created it again without the data; restore its files, and " + DataRemedies.choose(copy);
+      return "volume "
+          + volume
+          + " was missing on node "
+          + node.hostname()
+          + ", and a task has created it again without the data; restore its files, and "
+          + DataRemedies.choose(copy);
     }
-    return copy.claims().isEmpty() && VolumeClaims.isToldToStart(task) ? "volume " + volume + " has yet to be recorded" : null;
+    return copy.claims().isEmpty() && VolumeClaims.isToldToStart(task)
+        ? "volume " + volume + " has yet to be recorded"
+        : null;
   }
 
   /** Returns the stopping tasks on a task's node from which the task takes a volume over. */
@@ -96,7 +107,10 @@ record StartConditions(State state, Map<NodeId, Map<List<String>, List<Task>>> s
       if (!task.isDesiredAlive() && task.holdsNode()) {
         VolumeName.of(state, task).stream()
             .filter(VolumeName::isWritten)
-            .forEach(name -> writers.computeIfAbsent(List.of(task.scope(), name.source()), _ -> new ArrayList<>()).add(task));
+            .forEach(name ->
+                writers
+                    .computeIfAbsent(List.of(task.scope(), name.source()), _ -> new ArrayList<>())
+                    .add(task));
       }
     }
     return writers;
@@ -114,16 +128,20 @@ record StartConditions(State state, Map<NodeId, Map<List<String>, List<Task>>> s
   /** Checks whether a task's slot has already written to a volume, and so shares it on purpose. */
   private boolean hasRunOn(Task task, VolumeName name) {
     return state.tasksIn(task.serviceId(), task.slot()).stream()
-        .anyMatch(earlier -> earlier.status().container() != null && writes(VolumeName.of(state, earlier), name));
+        .anyMatch(earlier ->
+            earlier.status().container() != null && writes(VolumeName.of(state, earlier), name));
   }
 
   /** Checks whether a writer's service has given a volume up, instead of sharing it on purpose. */
   private boolean hasLeft(Task writer, VolumeName name) {
     Service service = state.service(writer.serviceId());
-    return service == null || LastSlots.isStopped(service) || !writes(VolumeName.of(service, service.spec(), writer.slot()), name);
+    return service == null
+        || LastSlots.isStopped(service)
+        || !writes(VolumeName.of(service, service.spec(), writer.slot()), name);
   }
 
   private static boolean writes(List<VolumeName> names, VolumeName name) {
-    return names.stream().anyMatch(other -> other.isWritten() && other.source().equals(name.source()));
+    return names.stream()
+        .anyMatch(other -> other.isWritten() && other.source().equals(name.source()));
   }
 }

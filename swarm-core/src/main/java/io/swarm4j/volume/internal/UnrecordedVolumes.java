@@ -89,7 +89,9 @@ public final class UnrecordedVolumes {
     Set<Held> prepared = held.isEmpty() ? Set.of() : ofPreparedTasks(tx, id);
     for (Held volume : held) {
       String scope = HeldVolumes.scopeName(tx, volume);
-      if (scope == null || volume.name().indexOf('\n') >= 0 || PendingDeletions.isPending(tx, id, scope, volume.name())) {
+      if (scope == null
+          || volume.name().indexOf('\n') >= 0
+          || PendingDeletions.isPending(tx, id, scope, volume.name())) {
         continue;
       }
       // A recorded volume stays in the list while its transfer from the machine's former node id is
@@ -97,7 +99,8 @@ public final class UnrecordedVolumes {
       boolean isListed =
           isRecorded(tx, scope, volume.name(), id)
               ? before.contains(volume)
-                  && VolumeIndex.named(tx, scope, volume.name()).stream().anyMatch(former -> isSuccessor(tx, node, former))
+                  && VolumeIndex.named(tx, scope, volume.name()).stream()
+                      .anyMatch(former -> isSuccessor(tx, node, former))
               : before.contains(volume) || !prepared.contains(volume);
       if (isListed) {
         unrecorded.add(volume);
@@ -107,20 +110,29 @@ public final class UnrecordedVolumes {
     adopt(tx, node.hostname());
   }
 
-  /** Returns the volumes that tasks may have created, still empty, before they were told to start. */
+  /**
+   * Returns the volumes that tasks may have created, still empty, before they were told to start.
+   */
   private static Set<Held> ofPreparedTasks(State state, NodeId node) {
     return state.tasksOn(node).stream()
-        .filter(task -> task.desiredState() == TaskState.READY && !task.state().isBefore(TaskState.ASSIGNED))
+        .filter(task ->
+            task.desiredState() == TaskState.READY && !task.state().isBefore(TaskState.ASSIGNED))
         .flatMap(task ->
-            VolumeCatalog.names(state, task).stream().map(name -> new Held(HeldVolumes.scopeId(state, task.scope()), name)))
+            VolumeCatalog.names(state, task).stream()
+                .map(name -> new Held(HeldVolumes.scopeId(state, task.scope()), name)))
         .collect(Collectors.toSet());
   }
 
-  /** Adds the volume of a record to the list of its node or removes it, until the node reports again. */
+  /**
+   * Adds the volume of a record to the list of its node or removes it, until the node reports
+   * again.
+   */
   static void set(Transaction tx, Volume copy, boolean listed) {
     Set<Held> volumes = of(tx, copy.home());
     Held key = HeldVolumes.key(tx, copy);
-    if (tx.node(copy.home()) != null && !EngineVolumeNames.isFolder(copy.name()) && (listed ? volumes.add(key) : volumes.remove(key))) {
+    if (tx.node(copy.home()) != null
+        && !EngineVolumeNames.isFolder(copy.name())
+        && (listed ? volumes.add(key) : volumes.remove(key))) {
       store(tx, copy.home(), volumes);
     }
   }
@@ -158,7 +170,9 @@ public final class UnrecordedVolumes {
     List<Volume> copiesOf(String scope, String name) {
       Map<Held, List<Node>> known = holders == null ? read() : holders;
       holders = known;
-      return known.getOrDefault(new Held(HeldVolumes.scopeId(state, scope), name), List.of()).stream()
+      return known
+          .getOrDefault(new Held(HeldVolumes.scopeId(state, scope), name), List.of())
+          .stream()
           .filter(node -> !isRecorded(state, scope, name, node.id()))
           .map(node -> VolumeClaims.on(state, scope, name, node))
           .toList();
@@ -167,14 +181,19 @@ public final class UnrecordedVolumes {
     /** Returns the unrecorded copies of each volume that has any. */
     List<List<Volume>> all() {
       return read().keySet().stream()
-          .flatMap(held -> Stream.ofNullable(HeldVolumes.scopeName(state, held)).map(scope -> copiesOf(scope, held.name())))
+          .flatMap(held ->
+              Stream.ofNullable(HeldVolumes.scopeName(state, held))
+                  .map(scope -> copiesOf(scope, held.name())))
           .filter(copies -> !copies.isEmpty())
           .toList();
     }
 
     private Map<Held, List<Node>> read() {
       Map<Held, List<Node>> all = new HashMap<>();
-      holders(state).forEach(node -> of(state, node.id()).forEach(held -> all.computeIfAbsent(held, _ -> new ArrayList<>()).add(node)));
+      holders(state)
+          .forEach(node ->
+              of(state, node.id())
+                  .forEach(held -> all.computeIfAbsent(held, _ -> new ArrayList<>()).add(node)));
       return all;
     }
   }
@@ -266,9 +285,6 @@ public final class UnrecordedVolumes {
         || (home.status().state() == Node.NodeState.DOWN
             && VolumeCatalog.users(state, volume).isEmpty());
   }
-
-
-
 
   static String qualifiedName(Volume volume) {
     return (volume.scope().isEmpty() ? "" : volume.scope() + "/") + volume.name();

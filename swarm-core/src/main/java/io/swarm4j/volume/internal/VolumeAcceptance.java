@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user's decision that a node's copy of a volume is the data. No copy is deleted. All methods need
- * the state of the whole swarm.
+ * A user's decision that a node's copy of a volume is the data. No copy is deleted. All methods
+ * need the state of the whole swarm.
  */
 public final class VolumeAcceptance {
   private final Node node;
@@ -38,7 +38,8 @@ public final class VolumeAcceptance {
   /** The slots without a record that get the accepted copy. */
   private final List<VolumeName> joining;
 
-  private VolumeAcceptance(Node node, Volume target, @Nullable Volume source, List<VolumeName> joining) {
+  private VolumeAcceptance(
+      Node node, Volume target, @Nullable Volume source, List<VolumeName> joining) {
     this.node = node;
     this.target = target;
     this.source = source;
@@ -53,8 +54,12 @@ public final class VolumeAcceptance {
    *     superseded, or the node's copy holds the data of another replica
    * @throws NotFoundException if no slot would use the copy
    */
-  public static VolumeAcceptance of(State state, String scope, String name, @Nullable Volume named, Node node) {
-    List<Volume> current = VolumeIndex.named(state, scope, name).stream().filter(copy -> !copy.claims().isEmpty()).toList();
+  public static VolumeAcceptance of(
+      State state, String scope, String name, @Nullable Volume named, Node node) {
+    List<Volume> current =
+        VolumeIndex.named(state, scope, name).stream()
+            .filter(copy -> !copy.claims().isEmpty())
+            .toList();
     List<VolumeName> joining = withoutRecord(state, scope, name, node);
     Volume source = named != null && !named.claims().isEmpty() ? named : null;
     if (source == null
@@ -63,7 +68,8 @@ public final class VolumeAcceptance {
         && joining.stream().noneMatch(VolumeName::isPerNode)) {
       source = VolumeCatalog.named(current, name);
     }
-    Volume target = VolumeClaims.on(state, scope, source == null ? name : nameOn(source, node), node);
+    Volume target =
+        VolumeClaims.on(state, scope, source == null ? name : nameOn(source, node), node);
     if (source != null && source.id().equals(target.id())) {
       source = null;
     }
@@ -71,10 +77,16 @@ public final class VolumeAcceptance {
       requireMovable(source, target);
       VolumeCatalog.requireUnused(state, source);
     } else if (joining.isEmpty() && target.claims().isEmpty()) {
-      throw new NotFoundException("no service mounts " + DataRemedies.noun(name) + "; create the service with 0 replicas, and then accept the copy");
+      throw new NotFoundException(
+          "no service mounts "
+              + DataRemedies.noun(name)
+              + "; create the service with 0 replicas, and then accept the copy");
     }
     if (PendingDeletions.isPending(state, node.id(), scope, target.name())) {
-      throw new ConflictException("volume " + target.qualifiedName() + " is being deleted; copy the data again when it is gone");
+      throw new ConflictException(
+          "volume "
+              + target.qualifiedName()
+              + " is being deleted; copy the data again when it is gone");
     }
     return new VolumeAcceptance(node, target, source, joining);
   }
@@ -82,14 +94,21 @@ public final class VolumeAcceptance {
   private static void requireMovable(Volume source, Volume target) {
     if (source.claims().stream().noneMatch(VolumeAcceptance::canMove)) {
       throw new ConflictException(
-          "volume " + source.qualifiedName()
+          "volume "
+              + source.qualifiedName()
               + " belongs to the task of a global service, which cannot move; copy its files into that service's volume on node "
               + target.hostname());
     }
     for (Claim claim : target.claims()) {
-      if (canMove(claim) && source.claims().stream().anyMatch(moving -> moving.service().equalsIgnoreCase(claim.service()))) {
+      if (canMove(claim)
+          && source.claims().stream()
+              .anyMatch(moving -> moving.service().equalsIgnoreCase(claim.service()))) {
         throw new ConflictException(
-            "volume " + target.qualifiedName() + " holds the data of " + claim + "; choose another node, or release that volume first");
+            "volume "
+                + target.qualifiedName()
+                + " holds the data of "
+                + claim
+                + "; choose another node, or release that volume first");
       }
     }
   }
@@ -102,23 +121,32 @@ public final class VolumeAcceptance {
    * Returns the slots that mount a volume, have no record, and do not run. A service without tasks
    * counts with its first slot, and one with a record for each node counts with at most one slot.
    */
-  private static List<VolumeName> withoutRecord(State state, String scope, String volume, Node node) {
+  private static List<VolumeName> withoutRecord(
+      State state, String scope, String volume, Node node) {
     List<Claim> here = VolumeClaims.on(state, scope, volume, node).claims();
     List<VolumeName> found = new ArrayList<>();
     for (Mounter mounter : Mounter.of(state, scope, volume)) {
       Service service = mounter.service();
       List<Task> alive =
-          state.tasksOf(service.id()).stream().filter(task -> task.isDesiredAlive() && !task.state().isTerminal()).toList();
+          state.tasksOf(service.id()).stream()
+              .filter(task -> task.isDesiredAlive() && !task.state().isTerminal())
+              .toList();
       Stream<VolumeName> names =
           alive.isEmpty() && !service.spec().mode().isGlobal()
               ? mounter.names().stream()
               : alive.stream()
-                  .filter(task -> task.slot() instanceof SlotKey.Numbered || node.id().equals(task.nodeId()))
+                  .filter(task ->
+                      task.slot() instanceof SlotKey.Numbered || node.id().equals(task.nodeId()))
                   .filter(task -> task.state().isBefore(TaskState.STARTING))
                   .sorted(Comparator.comparing(Task::slot))
                   .flatMap(task -> VolumeName.of(state, task).stream());
       List<VolumeName> waiting =
-          names.filter(name -> name.source().equals(volume) && name.canHaveRecord() && VolumeClaims.own(state, name) == null).toList();
+          names
+              .filter(name ->
+                  name.source().equals(volume)
+                      && name.canHaveRecord()
+                      && VolumeClaims.own(state, name) == null)
+              .toList();
       if (waiting.isEmpty() || !waiting.getFirst().isPerNode()) {
         found.addAll(waiting);
       } else if (here.stream().noneMatch(waiting.getFirst()::isOfService)) {
@@ -131,7 +159,11 @@ public final class VolumeAcceptance {
   /** Returns the name by which the slots of a volume would mount it on a node. */
   private static String nameOn(Volume volume, Node node) {
     return volume.claims().stream()
-        .map(claim -> claim.source().replace("{{.Node.ID}}", node.id().toString()).replace("{{.Node.Hostname}}", node.hostname()))
+        .map(claim ->
+            claim
+                .source()
+                .replace("{{.Node.ID}}", node.id().toString())
+                .replace("{{.Node.Hostname}}", node.hostname()))
         .filter(name -> !name.contains("{{"))
         .findFirst()
         .orElse(volume.name());
@@ -150,7 +182,8 @@ public final class VolumeAcceptance {
   public void carryOut(Transaction tx) {
     CopyFacts former = source != null ? VolumeCopies.of(tx, source) : VolumeCopies.of(tx, target);
     if (source != null) {
-      Map<String, CopyFacts.Use> users = new TreeMap<>(target.claims().isEmpty() ? Map.of() : VolumeCopies.of(tx, target).users());
+      Map<String, CopyFacts.Use> users =
+          new TreeMap<>(target.claims().isEmpty() ? Map.of() : VolumeCopies.of(tx, target).users());
       users.putAll(former.users());
       Stream<Claim> moved =
           source.claims().stream()
@@ -163,7 +196,14 @@ public final class VolumeAcceptance {
     joining.forEach(name -> VolumeClaims.claim(tx, null, node, name));
     VolumeMarks.setFormerCopies(tx, target.scope(), target.name());
     VolumeMarks.forgetShared(tx, target.scope(), target.name());
-    VolumeCopies.update(tx, target, facts ->
-        facts.withSince(tx.revision()).withAccepted(tx.revision()).withDoubts(Map.of()).withPresence(CopyFacts.Presence.PRESENT));
+    VolumeCopies.update(
+        tx,
+        target,
+        facts ->
+            facts
+                .withSince(tx.revision())
+                .withAccepted(tx.revision())
+                .withDoubts(Map.of())
+                .withPresence(CopyFacts.Presence.PRESENT));
   }
 }

@@ -70,7 +70,10 @@ public final class VolumeCatalog {
     return !Mounter.of(state, scope, name).isEmpty();
   }
 
-  /** Returns the names of the local volumes and bind folders that a task mounts, with placeholders expanded. */
+  /**
+   * Returns the names of the local volumes and bind folders that a task mounts, with placeholders
+   * expanded.
+   */
   public static List<String> names(State state, Task task) {
     Node node = task.nodeId() == null ? null : state.node(task.nodeId());
     return VolumeName.of(state, task).stream().map(name -> name.on(node, task)).toList();
@@ -92,11 +95,16 @@ public final class VolumeCatalog {
     for (Task task : home == null ? List.<Task>of() : state.tasksOn(node)) {
       if (task.holdsNode()
           && !task.state().isBefore(TaskState.ASSIGNED)
-          && (task.isDesiredAlive() || (home != null && home.status().state() != Node.NodeState.DOWN))
+          && (task.isDesiredAlive()
+              || (home != null && home.status().state() != Node.NodeState.DOWN))
           && !TaskWaits.isWaitingForVolume(task)
-          && !(task.state().isBefore(TaskState.READY) && task.status().reason() instanceof Reason.Waiting)) {
+          && !(task.state().isBefore(TaskState.READY)
+              && task.status().reason() instanceof Reason.Waiting)) {
         Stream.concat(names(state, task).stream(), ServerClaims.keptVolumes(state, task).stream())
-            .forEach(name -> users.computeIfAbsent(VolumeId.of(task.scope(), name, node), _ -> new ArrayList<>()).add(task));
+            .forEach(name ->
+                users
+                    .computeIfAbsent(VolumeId.of(task.scope(), name, node), _ -> new ArrayList<>())
+                    .add(task));
       }
     }
     return users;
@@ -136,12 +144,17 @@ public final class VolumeCatalog {
   public static void delete(Transaction tx, Volume volume) {
     if (EngineVolumeNames.isFolder(volume.name())) {
       throw new ConflictException(
-          "the swarm never deletes the folder " + volume.name() + "; release its record, and delete the files on node " + volume.hostname());
+          "the swarm never deletes the folder "
+              + volume.name()
+              + "; release its record, and delete the files on node "
+              + volume.hostname());
     }
     Transaction whole = Confinement.whole(tx);
     requireUnused(whole, volume);
-    if (whole.node(volume.home()) == null || VolumeCopies.of(whole, volume).presence() == CopyFacts.Presence.MISSING) {
-      VolumeMarks.setFormerCopies(whole, volume.scope(), volume.name()); // The machine or its disk may return.
+    if (whole.node(volume.home()) == null
+        || VolumeCopies.of(whole, volume).presence() == CopyFacts.Presence.MISSING) {
+      VolumeMarks.setFormerCopies(
+          whole, volume.scope(), volume.name()); // The machine or its disk may return.
     }
     for (Volume alias : Sites.aliases(whole, volume)) {
       PendingDeletions.add(whole, alias.home(), alias.scope(), alias.name());
@@ -155,10 +168,14 @@ public final class VolumeCatalog {
     VolumeCopies.forgetIfReleased(tx, volume.id());
   }
 
-  /** Forgets a former copy whose files or node are gone. The copy still needs acceptance if it returns. */
+  /**
+   * Forgets a former copy whose files or node are gone. The copy still needs acceptance if it
+   * returns.
+   */
   static void forgetIfGone(Transaction tx, Volume copy) {
     if (copy.claims().isEmpty()
-        && (tx.node(copy.home()) == null || VolumeCopies.of(tx, copy).presence() == CopyFacts.Presence.MISSING)) {
+        && (tx.node(copy.home()) == null
+            || VolumeCopies.of(tx, copy).presence() == CopyFacts.Presence.MISSING)) {
       VolumeMarks.setFormerCopies(tx, copy.scope(), copy.name());
       forget(tx, copy);
     }
@@ -171,7 +188,12 @@ public final class VolumeCatalog {
    */
   public static void requireUnused(State state, Volume volume) {
     List<String> users =
-        Sites.aliases(state, volume).stream().flatMap(alias -> users(state, alias).stream()).map(state::nameOf).distinct().sorted().toList();
+        Sites.aliases(state, volume).stream()
+            .flatMap(alias -> users(state, alias).stream())
+            .map(state::nameOf)
+            .distinct()
+            .sorted()
+            .toList();
     if (!users.isEmpty()) {
       throw new ConflictException(
           ConflictException.Kind.IN_USE,

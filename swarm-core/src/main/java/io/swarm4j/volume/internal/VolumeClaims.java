@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VolumeClaims {
   /**
-   * The number of claims from which a record stands for all further slots of its services. A job can
-   * have any number of slots, so the list would otherwise grow without bound.
+   * The number of claims from which a record stands for all further slots of its services. A job
+   * can have any number of slots, so the list would otherwise grow without bound.
    */
   private static final int MAX_CLAIMS = 100;
 
@@ -59,7 +59,9 @@ public final class VolumeClaims {
     return name.isPerNode()
         ? null
         : VolumeIndex.named(state, name.scope(), name.source()).stream()
-            .filter(copy -> copy.claims().size() >= MAX_CLAIMS && copy.claims().stream().anyMatch(name::isOfService))
+            .filter(copy ->
+                copy.claims().size() >= MAX_CLAIMS
+                    && copy.claims().stream().anyMatch(name::isOfService))
             .findFirst()
             .orElse(null);
   }
@@ -68,14 +70,18 @@ public final class VolumeClaims {
   static List<Volume> current(State state, VolumeName name) {
     return name.source().contains("{{.Node.")
         ? state.in(name.scope()).volumesClaimed(name.source(), name.slot())
-        : VolumeIndex.named(state, name.scope(), name.source()).stream().filter(copy -> !copy.claims().isEmpty()).toList();
+        : VolumeIndex.named(state, name.scope(), name.source()).stream()
+            .filter(copy -> !copy.claims().isEmpty())
+            .toList();
   }
 
   /** Returns the record of a volume on a node, or a new record that is not stored yet. */
   static Volume on(State state, String scope, String name, Node node) {
     VolumeId id = VolumeId.of(scope, name, node.id());
     Volume stored = state.volume(id);
-    return stored != null ? stored : new Volume(id, Meta.NEW.in(scope), name, node.id(), node.hostname(), List.of(), false);
+    return stored != null
+        ? stored
+        : new Volume(id, Meta.NEW.in(scope), name, node.id(), node.hostname(), List.of(), false);
   }
 
   /** Checks whether the leader has given a task to a node and told it to start. */
@@ -88,13 +94,16 @@ public final class VolumeClaims {
 
   /** Checks whether a task is running or starting, and has not been ordered to stop. */
   public static boolean isActive(Task task) {
-    return task.isDesiredAlive() && (task.state() == TaskState.STARTING || task.state() == TaskState.RUNNING);
+    return task.isDesiredAlive()
+        && (task.state() == TaskState.STARTING || task.state() == TaskState.RUNNING);
   }
 
   /** Checks whether a task has had a container on a node. */
   public static boolean hasRun(Task task) {
     return task.nodeId() != null
-        && (task.status().container() != null || task.state() == TaskState.RUNNING || task.state() == TaskState.COMPLETE);
+        && (task.status().container() != null
+            || task.state() == TaskState.RUNNING
+            || task.state() == TaskState.COMPLETE);
   }
 
   /**
@@ -106,15 +115,18 @@ public final class VolumeClaims {
     if (node == null || !isToldToStart(task)) {
       return;
     }
-    // The gate withdraws the claims of a server that waits for a rival, so they must not be made again.
+    // The gate withdraws the claims of a server that waits for a rival, so they must not be made
+    // again.
     ServerClaims.Claim server = ServerClaims.of(tx, task.id());
     boolean hasRival = server != null && server.rival() != null;
     for (VolumeName name : VolumeName.of(tx, task)) {
-      if (canRecord(tx, name) && ((name.isPerNode() && !hasRival) || !isRecordedOn(tx, name, node))) {
+      if (canRecord(tx, name)
+          && ((name.isPerNode() && !hasRival) || !isRecordedOn(tx, name, node))) {
         Volume own = own(tx, name);
         boolean mayClaim =
             own == null
-                ? !name.isFolder() || current(tx, name).stream().anyMatch(copy -> isAt(tx, copy, name, node))
+                ? !name.isFolder()
+                    || current(tx, name).stream().anyMatch(copy -> isAt(tx, copy, name, node))
                 : isAt(tx, own, name, node);
         if (mayClaim) {
           claim(tx, task, node, name);
@@ -167,7 +179,9 @@ public final class VolumeClaims {
         } else if (former != null) {
           removeClaims(tx, former, name::isOfSlot);
         }
-      } else if (name.mounts().stream().noneMatch(mount -> Objects.requireNonNull(local).contains(FenceLabels.normalized(mount.target())))) {
+      } else if (name.mounts().stream()
+          .noneMatch(mount ->
+              Objects.requireNonNull(local).contains(FenceLabels.normalized(mount.target())))) {
         VolumeMarks.setShared(tx, name.scope(), name.source());
         if (here != null) {
           VolumeCatalog.forget(tx, here);
@@ -180,7 +194,10 @@ public final class VolumeClaims {
       use(tx, task);
     }
     for (VolumeName name : local == null ? List.<VolumeName>of() : VolumeName.of(tx, task)) {
-      Volume here = name.isFolder() ? null : tx.volume(VolumeId.of(name.scope(), name.on(node, null), node.id()));
+      Volume here =
+          name.isFolder()
+              ? null
+              : tx.volume(VolumeId.of(name.scope(), name.on(node, null), node.id()));
       // A late report says nothing about a record that was made after the task was given up.
       if (here != null && since >= 0 && (isLatest || VolumeCopies.of(tx, here).since() <= since)) {
         VolumeCopies.setCreated(tx, here);
@@ -192,7 +209,9 @@ public final class VolumeClaims {
   private static @Nullable Set<String> localTargets(Task task) {
     TaskStatus.ContainerStatus container = task.status().container();
     List<String> targets = container == null ? null : container.localVolumes();
-    return targets == null ? null : targets.stream().map(FenceLabels::normalized).collect(Collectors.toSet());
+    return targets == null
+        ? null
+        : targets.stream().map(FenceLabels::normalized).collect(Collectors.toSet());
   }
 
   /** Ties a slot to the volumes of its newest active task, if it has one. */
@@ -203,11 +222,17 @@ public final class VolumeClaims {
         .ifPresent(task -> use(tx, task));
   }
 
-  /** Ties the slot of a task that is about to start to the records on its node, unless it has others. */
+  /**
+   * Ties the slot of a task that is about to start to the records on its node, unless it has
+   * others.
+   */
   public static void claimRecorded(Transaction tx, Task task) {
     Node node = nodeOf(tx, task);
     for (VolumeName name : VolumeName.of(tx, task)) {
-      if (node != null && canRecord(tx, name) && own(tx, name) == null && isRecordedOn(tx, name, node)) {
+      if (node != null
+          && canRecord(tx, name)
+          && own(tx, name) == null
+          && isRecordedOn(tx, name, node)) {
         claim(tx, task, node, name);
       }
     }
@@ -217,7 +242,9 @@ public final class VolumeClaims {
   private static void use(Transaction tx, Task task) {
     Node node = nodeOf(tx, task);
     for (VolumeName name : VolumeName.of(tx, task)) {
-      if (node != null && canRecord(tx, name) && (!name.isFolder() || isRecordedOn(tx, name, node))) {
+      if (node != null
+          && canRecord(tx, name)
+          && (!name.isFolder() || isRecordedOn(tx, name, node))) {
         claim(tx, task, node, name);
       }
     }
@@ -235,7 +262,9 @@ public final class VolumeClaims {
           && !name.isFolder()
           && canRecord(tx, name)
           && own(tx, name) == null
-          && (creates || (isRecordedOn(tx, name, node) && isOlder(on(tx, name.scope(), name.on(node, null), node), task)))) {
+          && (creates
+              || (isRecordedOn(tx, name, node)
+                  && isOlder(on(tx, name.scope(), name.on(node, null), node), task)))) {
         claim(tx, task, node, name);
       }
     }
@@ -253,12 +282,18 @@ public final class VolumeClaims {
     for (VolumeName name : VolumeName.of(tx, task)) {
       Volume own = own(tx, name);
       CopyFacts facts = own == null ? null : VolumeCopies.of(tx, own);
-      if (own == null || facts == null || facts.since() < task.generation() || facts.accepted() > 0 || facts.born().isBefore(task.meta().createdAt())) {
+      if (own == null
+          || facts == null
+          || facts.since() < task.generation()
+          || facts.accepted() > 0
+          || facts.born().isBefore(task.meta().createdAt())) {
         continue;
       }
       if (!own.claims().stream().allMatch(name::isOfSlot)) {
         removeClaims(tx, own, name::isOfSlot);
-      } else if (unbinds && facts.presence() == CopyFacts.Presence.UNSEEN && VolumeCatalog.users(tx, own).isEmpty()) {
+      } else if (unbinds
+          && facts.presence() == CopyFacts.Presence.UNSEEN
+          && VolumeCatalog.users(tx, own).isEmpty()) {
         VolumeCatalog.forget(tx, own);
       }
     }
@@ -272,12 +307,25 @@ public final class VolumeClaims {
     }
     Volume here = on(tx, name.scope(), name.on(node, null), node);
     if (here.claims().isEmpty()) {
-      VolumeCopies.begin(tx, here, name, current(tx, name).stream().filter(copy -> isAt(tx, copy, name, node)).findFirst().orElse(null));
+      VolumeCopies.begin(
+          tx,
+          here,
+          name,
+          current(tx, name).stream()
+              .filter(copy -> isAt(tx, copy, name, node))
+              .findFirst()
+              .orElse(null));
     }
     String left = own == null || task == null || isAt(tx, own, name, node) ? "" : own.hostname();
     Claim claim =
-        new Claim(name.service().name(), name.slot(), name.source(), task == null || left.isEmpty() ? null : task.id(), left);
-    Volume claimed = tx.put(here.withClaims(Stream.concat(here.claims().stream(), Stream.of(claim)).toList()));
+        new Claim(
+            name.service().name(),
+            name.slot(),
+            name.source(),
+            task == null || left.isEmpty() ? null : task.id(),
+            left);
+    Volume claimed =
+        tx.put(here.withClaims(Stream.concat(here.claims().stream(), Stream.of(claim)).toList()));
     VolumeCopies.use(tx, claimed, name);
     if (own != null) {
       removeClaims(tx, own, name::isOfSlot);
@@ -303,15 +351,18 @@ public final class VolumeClaims {
     for (Volume copy : on(tx, node.id())) {
       ServiceSpec spec =
           copy.claims().stream()
-              .flatMap(claim -> Stream.ofNullable(tx.in(copy.scope()).serviceNamed(claim.service())))
+              .flatMap(
+                  claim -> Stream.ofNullable(tx.in(copy.scope()).serviceNamed(claim.service())))
               .map(Service::spec)
               .findFirst()
               .orElse(null);
-      Function<Node, String> site = each -> spec == null ? Sites.of(each) : Sites.of(each, spec, copy.scope());
+      Function<Node, String> site =
+          each -> spec == null ? Sites.of(each) : Sites.of(each, spec, copy.scope());
       tx.nodes().stream()
           .filter(peer -> site.apply(peer).equals(site.apply(node)))
           .findFirst()
-          .ifPresentOrElse(peer -> moveHome(tx, copy, peer), () -> VolumeCatalog.forgetIfGone(tx, copy));
+          .ifPresentOrElse(
+              peer -> moveHome(tx, copy, peer), () -> VolumeCatalog.forgetIfGone(tx, copy));
     }
   }
 
@@ -319,10 +370,21 @@ public final class VolumeClaims {
     return state.volumes().stream().filter(copy -> copy.home().equals(node)).toList();
   }
 
-  /** Records the new host name of a node in its records, by which users and a rejoining machine find them. */
+  /**
+   * Records the new host name of a node in its records, by which users and a rejoining machine find
+   * them.
+   */
   public static void nodeRenamed(Transaction tx, Node node) {
     for (Volume copy : on(tx, node.id())) {
-      tx.put(new Volume(copy.id(), copy.meta(), copy.name(), node.id(), node.hostname(), copy.claims(), false));
+      tx.put(
+          new Volume(
+              copy.id(),
+              copy.meta(),
+              copy.name(),
+              node.id(),
+              node.hostname(),
+              copy.claims(),
+              false));
     }
   }
 
@@ -333,7 +395,8 @@ public final class VolumeClaims {
         copy.claims().stream()
             .map(claim ->
                 claim.slot() instanceof SlotKey.OnNode
-                    ? new Claim(claim.service(), new SlotKey.OnNode(node.id()), claim.source(), null, "")
+                    ? new Claim(
+                        claim.service(), new SlotKey.OnNode(node.id()), claim.source(), null, "")
                     : claim);
     CopyFacts facts = VolumeCopies.of(tx, copy);
     VolumeCatalog.forget(tx, copy);
@@ -341,12 +404,19 @@ public final class VolumeClaims {
     VolumeCopies.update(tx, here, _ -> facts.withSince(tx.revision()));
   }
 
-  /** Returns when the oldest required data that only this slot has was recorded, or the end of time. */
+  /**
+   * Returns when the oldest required data that only this slot has was recorded, or the end of time.
+   */
   public static Instant age(State state, Service service, SlotKey slot) {
     return VolumeName.of(service, service.spec(), slot).stream()
         .filter(name -> canRecord(state, name) && !DataPolicies.isCache(state, name))
         .flatMap(name -> Stream.ofNullable(own(state, name)))
-        .filter(copy -> copy.claims().stream().filter(claim -> claim.service().equalsIgnoreCase(service.name())).limit(2).count() == 1)
+        .filter(copy ->
+            copy.claims().stream()
+                    .filter(claim -> claim.service().equalsIgnoreCase(service.name()))
+                    .limit(2)
+                    .count()
+                == 1)
         .map(copy -> VolumeCopies.of(state, copy).born())
         .min(Comparator.naturalOrder())
         .orElse(Instant.MAX);

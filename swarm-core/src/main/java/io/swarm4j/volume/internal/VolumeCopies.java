@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** Stores the {@link CopyFacts} of each record. This class is stateless. */
 public final class VolumeCopies {
   static final RecordKind<CopyFacts> RECORDS =
-      RecordKind.of(StoredRecord.RESERVED + "volume-copy", RecordFormat.encoded(CopyFacts.class)).fromAnyScope();
+      RecordKind.of(StoredRecord.RESERVED + "volume-copy", RecordFormat.encoded(CopyFacts.class))
+          .fromAnyScope();
 
   private VolumeCopies() {}
 
@@ -60,20 +61,27 @@ public final class VolumeCopies {
   }
 
   private static void use(Transaction tx, Volume copy, Service service, boolean writes) {
-    update(tx, copy, facts -> {
-      Map<String, Use> users = new TreeMap<>(facts.users());
-      users.merge(
-          service.name().toLowerCase(Locale.ROOT),
-          new Use(writes, DataPolicies.isRequired(tx, service)),
-          (former, now) -> new Use(former.writes() || now.writes(), now.requires()));
-      return facts.withUsers(users);
-    });
+    update(
+        tx,
+        copy,
+        facts -> {
+          Map<String, Use> users = new TreeMap<>(facts.users());
+          users.merge(
+              service.name().toLowerCase(Locale.ROOT),
+              new Use(writes, DataPolicies.isRequired(tx, service)),
+              (former, now) -> new Use(former.writes() || now.writes(), now.requires()));
+          return facts.withUsers(users);
+        });
   }
 
   /** Records the current policy of a service in its records, where it outlasts the service. */
   public static void followPolicy(Transaction tx, Service service) {
     for (Volume copy : VolumeIndex.claimedBy(tx, service.scope(), service.name())) {
-      use(tx, copy, service, !of(tx, copy).users().containsKey(service.name().toLowerCase(Locale.ROOT)));
+      use(
+          tx,
+          copy,
+          service,
+          !of(tx, copy).users().containsKey(service.name().toLowerCase(Locale.ROOT)));
     }
   }
 
@@ -81,7 +89,11 @@ public final class VolumeCopies {
   static void setCreated(Transaction tx, Volume copy) {
     // A name with the placeholder for a secret or a config cannot be looked up.
     if (!copy.name().contains("{{")) {
-      update(tx, copy, facts -> facts.presence() == Presence.REPLACED ? facts : facts.withPresence(Presence.PRESENT));
+      update(
+          tx,
+          copy,
+          facts ->
+              facts.presence() == Presence.REPLACED ? facts : facts.withPresence(Presence.PRESENT));
     }
   }
 
@@ -90,7 +102,8 @@ public final class VolumeCopies {
     report.answers().forEach(answer -> VolumeProbes.answer(tx, node, answer));
     for (VolumeReport.Sighting sighting : report.sightings()) {
       String scope = HeldVolumes.scopeName(tx, sighting.volume());
-      Volume copy = scope == null ? null : tx.volume(VolumeId.of(scope, sighting.volume().name(), node));
+      Volume copy =
+          scope == null ? null : tx.volume(VolumeId.of(scope, sighting.volume().name(), node));
       if (copy != null && of(tx, copy).since() == sighting.since()) {
         update(tx, copy, facts -> facts.withPresence(sighting.presence()));
         VolumeCatalog.forgetIfGone(tx, copy);
@@ -107,7 +120,8 @@ public final class VolumeCopies {
 
   /** Deletes the records that a previous leader or an interrupted request has left behind. */
   public static void tidy(Transaction tx) {
-    List.copyOf(RECORDS.all(tx)).forEach(record -> forgetIfReleased(tx, VolumeId.parse(record.name())));
+    List.copyOf(RECORDS.all(tx))
+        .forEach(record -> forgetIfReleased(tx, VolumeId.parse(record.name())));
     VolumeProbes.forgetAll(tx);
   }
 }

@@ -87,7 +87,8 @@ public final class VolumeFeed {
     for (Change change : commit.changes()) {
       if (!(change.latest() instanceof Task task)) {
         collect(commit, change, volumes);
-      } else if ((change.after() == null || !mayStart(task)) && unstarted.remove(task.id()) != null) {
+      } else if ((change.after() == null || !mayStart(task))
+          && unstarted.remove(task.id()) != null) {
         watch.remove(task.id());
       }
     }

@@ -45,11 +45,14 @@ public final class VolumeFindings {
           found.add("task " + state.qualifiedNameOf(task) + " waits: " + task.status().err());
         }
       }
-      if (service.updateStatus() != null && service.updateStatus().state() == UpdateStatus.State.UPDATING) {
+      if (service.updateStatus() != null
+          && service.updateStatus().state() == UpdateStatus.State.UPDATING) {
         state.slotsOf(service.id()).stream()
             .map(slot -> Home.of(state, service, service.spec(), slot))
             .filter(home -> home.isUndecided() && !waits.contains(home.text()))
-            .forEach(home -> found.add("the update of service " + service.qualifiedName() + " waits: " + home.text()));
+            .forEach(home ->
+                found.add(
+                    "the update of service " + service.qualifiedName() + " waits: " + home.text()));
       }
       String sharing = ServerClaims.sharingReplicas(state, service, true);
       if (!sharing.isEmpty()) {
@@ -63,7 +66,9 @@ public final class VolumeFindings {
       }
     }
     if (LostRevisions.of(state).unconfirmed() && !(state.volumes().isEmpty() && waits.isEmpty())) {
-      found.add("the swarm was restored, so no task starts with a local volume; " + DataRemedies.confirm(""));
+      found.add(
+          "the swarm was restored, so no task starts with a local volume; "
+              + DataRemedies.confirm(""));
     }
     return List.copyOf(found);
   }
@@ -71,14 +76,18 @@ public final class VolumeFindings {
   /** Describes a required volume that its node lacks, or returns an empty string. */
   public static String of(State state, Volume copy) {
     CopyFacts facts = VolumeCopies.of(state, copy);
-    return facts.presence() == CopyFacts.Presence.MISSING && facts.isRequired() && !copy.claims().isEmpty()
+    return facts.presence() == CopyFacts.Presence.MISSING
+            && facts.isRequired()
+            && !copy.claims().isEmpty()
         ? DataRemedies.missing(copy.scope(), copy.name(), copy.hostname())
         : "";
   }
 
   /** Checks whether a task waits for its data in a way that does not end by itself. */
   public static boolean waitsForData(State state, Task task) {
-    if (!task.isDesiredAlive() || task.state().isAfter(TaskState.READY) || state.service(task.serviceId()) == null) {
+    if (!task.isDesiredAlive()
+        || task.state().isAfter(TaskState.READY)
+        || state.service(task.serviceId()) == null) {
       return false;
     }
     Takeover takeover = task.takeover();
@@ -92,7 +101,10 @@ public final class VolumeFindings {
         yield nodes != null
             && (takeover == null || takeover.isMove())
             && (home.kind() == Home.Kind.TIED || TaskWaits.isWaitingForHome(task))
-            && nodes.stream().map(state::node).noneMatch(node -> node != null && DataPolicies.isExpectedBack(node, state.specOf(task)));
+            && nodes.stream()
+                .map(state::node)
+                .noneMatch(
+                    node -> node != null && DataPolicies.isExpectedBack(node, state.specOf(task)));
       }
       case null, default -> false;
     };
@@ -104,18 +116,29 @@ public final class VolumeFindings {
     if (DataPolicies.hasLocalData(service.spec())) {
       state.slotsOf(service.id()).stream()
           .flatMap(slot -> VolumeName.withKept(state, service, service.spec(), slot).stream())
-          .filter(name -> name.slot() instanceof SlotKey.Numbered && VolumeClaims.canRecord(state, name) && !DataPolicies.isCache(state, name))
+          .filter(name ->
+              name.slot() instanceof SlotKey.Numbered
+                  && VolumeClaims.canRecord(state, name)
+                  && !DataPolicies.isCache(state, name))
           .flatMap(name -> Stream.ofNullable(VolumeClaims.own(state, name)))
           .filter(copy -> Sites.nodesOf(state, copy, service.spec()).size() <= 1)
-          .forEach(copy -> byNode.computeIfAbsent(copy.hostname(), _ -> new ArrayList<>()).add(copy));
+          .forEach(
+              copy -> byNode.computeIfAbsent(copy.hostname(), _ -> new ArrayList<>()).add(copy));
     }
     return byNode.entrySet().stream()
         .limit(10)
-        .map(each -> "tied to node " + each.getKey() + " by " + DataRemedies.noun(each.getValue().getFirst().name()))
+        .map(each ->
+            "tied to node "
+                + each.getKey()
+                + " by "
+                + DataRemedies.noun(each.getValue().getFirst().name()))
         .collect(Collectors.joining(", "));
   }
 
-  /** Lists what an operator should check before confirming a restore, from the state of the whole swarm. */
+  /**
+   * Lists what an operator should check before confirming a restore, from the state of the whole
+   * swarm.
+   */
   public static List<String> ofRestore(State state) {
     if (!LostRevisions.of(state).unconfirmed()) {
       return List.of();
@@ -131,28 +154,45 @@ public final class VolumeFindings {
         continue;
       }
       if (EngineVolumeNames.isFolder(copy.name())) {
-        found.add("folder " + copy.name() + " is recorded on node " + copy.hostname() + ", and nodes do not report whether it has moved since");
+        found.add(
+            "folder "
+                + copy.name()
+                + " is recorded on node "
+                + copy.hostname()
+                + ", and nodes do not report whether it has moved since");
       }
       if (state.node(copy.home()) == null) {
         found.add("node " + copy.hostname() + " has not joined again, and may have newer data");
       }
       Stream.concat(
-              VolumeIndex.named(state, copy.scope(), copy.name()).stream().filter(other -> other.claims().isEmpty()),
+              VolumeIndex.named(state, copy.scope(), copy.name()).stream()
+                  .filter(other -> other.claims().isEmpty()),
               unrecorded.copiesOf(copy.scope(), copy.name()).stream())
           .filter(other -> !Sites.shareAll(state, other.home(), copy.home()))
           .forEach(other ->
               found.add(
-                  "node " + other.hostname() + " has a further copy of volume " + UnrecordedVolumes.qualifiedName(copy)
-                      + ", which is recorded on node " + copy.hostname()));
+                  "node "
+                      + other.hostname()
+                      + " has a further copy of volume "
+                      + UnrecordedVolumes.qualifiedName(copy)
+                      + ", which is recorded on node "
+                      + copy.hostname()));
     }
     for (List<Volume> copies : unrecorded.all()) {
       Volume first = copies.getFirst();
       // A task takes the only copy of a name without a record, unless users have given a copy up.
       if ((VolumeMarks.hasFormerCopies(state, first.scope(), first.name())
-              || copies.stream().anyMatch(other -> !Sites.shareAll(state, other.home(), first.home())))
-          && VolumeIndex.named(state, first.scope(), first.name()).stream().allMatch(copy -> copy.claims().isEmpty())) {
+              || copies.stream()
+                  .anyMatch(other -> !Sites.shareAll(state, other.home(), first.home())))
+          && VolumeIndex.named(state, first.scope(), first.name()).stream()
+              .allMatch(copy -> copy.claims().isEmpty())) {
         copies.forEach(copy ->
-            found.add("node " + copy.hostname() + " has a copy of volume " + UnrecordedVolumes.qualifiedName(copy) + ", which is not recorded"));
+            found.add(
+                "node "
+                    + copy.hostname()
+                    + " has a copy of volume "
+                    + UnrecordedVolumes.qualifiedName(copy)
+                    + ", which is not recorded"));
       }
     }
     return List.copyOf(found);

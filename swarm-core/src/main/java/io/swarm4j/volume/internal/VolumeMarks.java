@@ -18,7 +18,10 @@ public final class VolumeMarks {
 
   private VolumeMarks() {}
 
-  /** Checks whether a node has found the volume to be on shared storage, although no spec shows that. */
+  /**
+   * Checks whether a node has found the volume to be on shared storage, although no spec shows
+   * that.
+   */
   static boolean isShared(State state, String scope, String name) {
     return SHARED.find(state, scope + "/" + name) != null;
   }
@@ -34,7 +37,9 @@ public final class VolumeMarks {
     return was;
   }
 
-  /** Checks whether a copy was released or superseded, so that no unrecorded copy counts as data. */
+  /**
+   * Checks whether a copy was released or superseded, so that no unrecorded copy counts as data.
+   */
   static boolean hasFormerCopies(State state, String scope, String name) {
     return GIVEN_UP.find(state, scope + "/" + name) != null;
   }

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param source the name or the path, with the placeholders for the service and the slot expanded
  * @param mounts the mounts with that source, of which there is at least one
  */
-record VolumeName(Service service, ServiceSpec spec, SlotKey slot, String source, List<Mount> mounts) {
+record VolumeName(
+    Service service, ServiceSpec spec, SlotKey slot, String source, List<Mount> mounts) {
   /** Returns the distinct names that a slot mounts. */
   static List<VolumeName> of(Service service, ServiceSpec spec, SlotKey slot) {
     MountSources sources = MountSources.of(service.id(), spec, slot);
@@ -42,10 +43,15 @@ record VolumeName(Service service, ServiceSpec spec, SlotKey slot, String source
 
   static List<VolumeName> of(State state, Task task) {
     Service service = state.service(task.serviceId());
-    return service == null ? List.of() : of(service, SharedStorage.specOf(state, task), task.slot());
+    return service == null
+        ? List.of()
+        : of(service, SharedStorage.specOf(state, task), task.slot());
   }
 
-  /** Returns the names that a slot mounts, followed by the recorded volumes that its node keeps for it. */
+  /**
+   * Returns the names that a slot mounts, followed by the recorded volumes that its node keeps for
+   * it.
+   */
   static List<VolumeName> withKept(State state, Service service, ServiceSpec spec, SlotKey slot) {
     List<VolumeName> names = new ArrayList<>(of(service, spec, slot));
     VolumeIndex.claimedBy(state, service, slot).stream()
@@ -56,7 +62,9 @@ record VolumeName(Service service, ServiceSpec spec, SlotKey slot, String source
 
   static List<VolumeName> withKept(State state, Task task) {
     Service service = state.service(task.serviceId());
-    return service == null ? List.of() : withKept(state, service, SharedStorage.specOf(state, task), task.slot());
+    return service == null
+        ? List.of()
+        : withKept(state, service, SharedStorage.specOf(state, task), task.slot());
   }
 
   static VolumeName kept(Service service, ServiceSpec spec, SlotKey slot, String name) {
@@ -72,7 +80,9 @@ record VolumeName(Service service, ServiceSpec spec, SlotKey slot, String source
     return MountSources.of(service.id(), spec, other).nameOf(mounts.getFirst());
   }
 
-  /** Returns the name with the placeholders for a node, and for a task if there is one, expanded. */
+  /**
+   * Returns the name with the placeholders for a node, and for a task if there is one, expanded.
+   */
   String on(@Nullable Node node, @Nullable Task task) {
     return source.contains("{{")
         ? new MountSources(service.id(), spec, slot, task, node).nameOf(mounts.getFirst())
@@ -128,5 +138,4 @@ record VolumeName(Service service, ServiceSpec spec, SlotKey slot, String source
   boolean isOfSlot(Volume.Claim claim) {
     return claim.slot().equals(slot) && isOfService(claim) && claim.source().equals(source);
   }
-
 }

@@ -34,7 +34,11 @@ import org.jspecify.annotations.Nullable;
  * @param existing a volume that a neighbor needs beside the new ones, or null
  * @param preferred the node of a neighbor's task that has yet to be told to start, or null
  */
-public record VolumeNeighbors(String volume, List<ServiceSpec> constrained, @Nullable Volume existing, @Nullable NodeId preferred) {
+public record VolumeNeighbors(
+    String volume,
+    List<ServiceSpec> constrained,
+    @Nullable Volume existing,
+    @Nullable NodeId preferred) {
   /** The longest expected pause between two services of one {@code docker stack deploy}. */
   private static final Duration DEPLOYMENT_PAUSE = Duration.ofSeconds(3);
 
@@ -45,7 +49,9 @@ public record VolumeNeighbors(String volume, List<ServiceSpec> constrained, @Nul
     VolumeName first = fresh.getFirst();
     Queue<String> open = new ArrayDeque<>();
     Set<String> seen = new HashSet<>();
-    fresh.stream().filter(name -> !name.isPerNode() && seen.add(name.source())).forEach(name -> open.add(name.source()));
+    fresh.stream()
+        .filter(name -> !name.isPerNode() && seen.add(name.source()))
+        .forEach(name -> open.add(name.source()));
     Set<List<Object>> visited = new HashSet<>();
     List<ServiceSpec> constrained = new ArrayList<>();
     Volume existing = null;
@@ -53,11 +59,13 @@ public record VolumeNeighbors(String volume, List<ServiceSpec> constrained, @Nul
     while (!open.isEmpty()) {
       for (Mounter mounter : Mounter.of(state, first.scope(), open.remove())) {
         Service service = mounter.service();
-        if (service.spec().mode().isGlobal() || !visited.add(List.of(service.id(), mounter.slot()))) {
+        if (service.spec().mode().isGlobal()
+            || !visited.add(List.of(service.id(), mounter.slot()))) {
           continue;
         }
         preferred = preferred != null ? preferred : nodeOfWaitingTask(state, mounter, first);
-        List<VolumeName> names = service.id().equals(first.service().id()) ? List.of() : mounter.names();
+        List<VolumeName> names =
+            service.id().equals(first.service().id()) ? List.of() : mounter.names();
         if (names.isEmpty() || names.getFirst().isPerNode()) {
           continue;
         }
@@ -80,12 +88,17 @@ public record VolumeNeighbors(String volume, List<ServiceSpec> constrained, @Nul
     return new VolumeNeighbors(first.source(), constrained, existing, preferred);
   }
 
-  private static @Nullable NodeId nodeOfWaitingTask(State state, Mounter mounter, VolumeName asking) {
-    if (mounter.service().id().equals(asking.service().id()) && mounter.slot().equals(asking.slot())) {
+  private static @Nullable NodeId nodeOfWaitingTask(
+      State state, Mounter mounter, VolumeName asking) {
+    if (mounter.service().id().equals(asking.service().id())
+        && mounter.slot().equals(asking.slot())) {
       return null;
     }
     return state.tasksIn(mounter.service().id(), mounter.slot()).stream()
-        .filter(task -> task.desiredState() == TaskState.READY && !task.state().isBefore(TaskState.ASSIGNED) && task.holdsNode())
+        .filter(task ->
+            task.desiredState() == TaskState.READY
+                && !task.state().isBefore(TaskState.ASSIGNED)
+                && task.holdsNode())
         .map(Task::nodeId)
         .findFirst()
         .orElse(null);
@@ -101,7 +114,9 @@ public record VolumeNeighbors(String volume, List<ServiceSpec> constrained, @Nul
 
   /** Names the constraints that leave no node for the volume of a task with the given spec. */
   String conflict(ServiceSpec own) {
-    return "no node for volume " + volume + " satisfies "
+    return "no node for volume "
+        + volume
+        + " satisfies "
         + Stream.concat(Stream.of(own), constrained.stream())
             .filter(spec -> !spec.task().placement().constraints().isEmpty())
             .map(spec -> DataRemedies.constraints(spec, spec.task().placement().constraints()))
@@ -126,7 +141,8 @@ public record VolumeNeighbors(String volume, List<ServiceSpec> constrained, @Nul
     boolean growing = false;
     for (Service other : tx.in(service.scope()).services()) {
       if (!other.isRemoved() && Objects.equals(stack, other.spec().labels().get(Quota.NAMESPACE))) {
-        if (!other.id().equals(service.id()) && other.meta().createdAt().equals(service.meta().createdAt())) {
+        if (!other.id().equals(service.id())
+            && other.meta().createdAt().equals(service.meta().createdAt())) {
           return false; // The stack was created in one transaction.
         }
         growing |= isWithin(tx, other, DEPLOYMENT_PAUSE);
@@ -135,7 +151,9 @@ public record VolumeNeighbors(String volume, List<ServiceSpec> constrained, @Nul
     return growing;
   }
 
-  /** Checks whether a service stems from a stack file, and not from a program or a Compose project. */
+  /**
+   * Checks whether a service stems from a stack file, and not from a program or a Compose project.
+   */
   static boolean isOfStackFile(ServiceSpec spec) {
     return spec.labels().containsKey(Quota.NAMESPACE)
         && spec.labels().containsKey("com.docker.stack.image")

@@ -29,7 +29,10 @@ public final class WriterWarnings {
     for (String volume : possiblyLocal(spec)) {
       if (service == null || !VolumeMarks.isShared(state, service.scope(), volume)) {
         warnings.add(
-            "the label " + FenceLabels.SINGLE_WRITER + " names the volume " + volume
+            "the label "
+                + FenceLabels.SINGLE_WRITER
+                + " names the volume "
+                + volume
                 + ", whose data stays on one node unless you have created that volume on shared storage; to let another node take over, mount a share");
       }
     }
@@ -47,7 +50,6 @@ public final class WriterWarnings {
     }
     return warnings;
   }
-
 
   /**
    * Returns a warning if a single writer has nodes that its constraints allow, but none with a
@@ -108,7 +110,8 @@ public final class WriterWarnings {
   public static List<String> possiblyLocal(ServiceSpec spec) {
     return spec.task().container().mounts().stream()
         .filter(mount -> mount.isLocalData() && SharedStorage.isDeclared(spec, mount))
-        .filter(mount -> !mount.driverOptions().containsKey("device") && !SharedStorage.isNetworkVolume(mount))
+        .filter(mount ->
+            !mount.driverOptions().containsKey("device") && !SharedStorage.isNetworkVolume(mount))
         .map(Mount::source)
         .distinct()
         .toList();

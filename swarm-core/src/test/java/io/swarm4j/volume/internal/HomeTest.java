@@ -116,7 +116,8 @@ class HomeTest {
     assertThat(home(db).onlyNode()).isEqualTo(second);
     volume("data", first, "db");
     assertThat(home(db).isUndecided()).isTrue();
-    assertThat(home(db).reason()).isEqualTo("volume files is on node w2, but volume data is on node w1");
+    assertThat(home(db).reason())
+        .isEqualTo("volume files is on node w2, but volume data is on node w1");
   }
 
   @ParameterizedTest
@@ -167,21 +168,20 @@ class HomeTest {
     assertThat(home(db).text()).startsWith("volume data of db.1 is on node w1, which was removed");
   }
 
-
   @Test
   void nodeIsExpectedBackWhileItIsActiveAndRestartsOrHasNotRegistered() {
     Node unknown = node(NodeState.UNKNOWN);
     NodeDescription notice = RestartNotice.add(NodeDescription.UNKNOWN, Duration.ofMinutes(1));
 
     assertThat(DataPolicies.isExpectedBack(unknown, spec(""))).isTrue();
-    assertThat(DataPolicies.isExpectedBack(node(NodeState.READY).withDescription(notice), spec(""))).isTrue();
+    assertThat(DataPolicies.isExpectedBack(node(NodeState.READY).withDescription(notice), spec("")))
+        .isTrue();
     assertThat(DataPolicies.isExpectedBack(node(NodeState.READY), spec(""))).isFalse();
     assertThat(
             DataPolicies.isExpectedBack(
                 unknown.withSpec(unknown.spec().withAvailability(Availability.DRAIN)), spec("")))
         .isFalse();
   }
-
 
   @ParameterizedTest
   @CsvSource({"requires, true", "prefers, false"})

@@ -15,9 +15,9 @@ import java.util.stream.Stream;
  * time.
  *
  * <p>A start-first update starts the new task on the node that has the slot's data, while the old
- * task is still running there. Two writers destroy the files of most databases. The swarm prevents that for a server, whose image declares the path as a
- * {@code VOLUME}. A spec does not show that, and a volume for uploads can safely have several writers,
- * so such a spec causes a warning.
+ * task is still running there. Two writers destroy the files of most databases. The swarm prevents
+ * that for a server, whose image declares the path as a {@code VOLUME}. A spec does not show that,
+ * and a volume for uploads can safely have several writers, so such a spec causes a warning.
  */
 public final class ConcurrentVolumeWriters {
   private ConcurrentVolumeWriters() {}

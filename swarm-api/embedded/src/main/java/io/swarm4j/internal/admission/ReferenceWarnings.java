@@ -80,13 +80,13 @@ public final class ReferenceWarnings {
    */
   public static List<String> ofSettings(State state, ServiceSpec spec) {
     List<String> warnings = new ArrayList<>();
-    
+
     String writers = ConcurrentVolumeWriters.warning(spec);
     if (!writers.isEmpty()) {
       warnings.add(spec.name() + ": " + writers);
     }
     WriterWarnings.of(state, spec).forEach(warning -> warnings.add(spec.name() + ": " + warning));
-    
+
     if (spec.isFenced()
         && !FenceLabels.isSingleWriter(spec)
         && !WorkerLabels.isWorker(spec)

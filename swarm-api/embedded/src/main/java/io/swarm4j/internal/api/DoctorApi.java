@@ -62,13 +62,17 @@ public record DoctorApi(Host host) implements Doctor {
   }
 
   /**
-   * Adds the problems that follow from the swarm's state, and the notices about healthy peers, to the
-   * first diagnosis, because programs may rely on the number of diagnoses.
+   * Adds the problems that follow from the swarm's state, and the notices about healthy peers, to
+   * the first diagnosis, because programs may rely on the number of diagnoses.
    */
   private List<Diagnosis> withFindingsOfSwarm(List<Diagnosis> diagnoses, List<Diagnosis> peers) {
     View view = host.known();
     List<Difference> problems = SwarmFindings.of(Confinement.whole(view));
-    List<Notice> notices = peers.stream().filter(Diagnosis::isHealthy).flatMap(each -> each.notices().stream()).toList();
+    List<Notice> notices =
+        peers.stream()
+            .filter(Diagnosis::isHealthy)
+            .flatMap(each -> each.notices().stream())
+            .toList();
     if (notices.isEmpty() && problems.isEmpty()) {
       return diagnoses;
     }

@@ -58,7 +58,8 @@ record GuardedVolumes(Host host, String nodeKey, NodeId node, Volumes volumes) i
         .remove(name)
         .thenCompose(removed -> {
           if (removed) {
-            RuntimeWithRecords.recordsOf(host.nodes().runtimes().get(node)).setGivenUp(new Volumes.Held(null, name), true);
+            RuntimeWithRecords.recordsOf(host.nodes().runtimes().get(node))
+                .setGivenUp(new Volumes.Held(null, name), true);
           }
           return removed && view.volume(id) != null
               ? release(context.renewed(), id)

@@ -24,18 +24,29 @@ public final class SwarmFindings {
             .filter(node -> !node.trouble().isEmpty())
             .map(node -> "node " + node.hostname() + ": " + node.trouble())
             .sorted();
-    return Stream.of(nodes, allocations(state), VolumeFindings.all(state).stream(), WriterWarnings.findings(state).stream())
+    return Stream.of(
+            nodes,
+            allocations(state),
+            VolumeFindings.all(state).stream(),
+            WriterWarnings.findings(state).stream())
         .flatMap(Function.identity())
         .map(problem -> new Difference(PLACE, "", problem, REMEDY))
         .toList();
   }
 
-  /** Describes each service whose tasks wait for the allocation of a network, an address or a port. */
+  /**
+   * Describes each service whose tasks wait for the allocation of a network, an address or a port.
+   */
   private static Stream<String> allocations(State state) {
     return state.tasks().stream()
-        .filter(task -> task.isDesiredAlive() && task.status().reason() instanceof Reason.Allocation)
+        .filter(
+            task -> task.isDesiredAlive() && task.status().reason() instanceof Reason.Allocation)
         .map(task ->
-            "service " + (task.scope().isEmpty() ? "" : task.scope() + "/") + state.specOf(task).name() + " is waiting: " + task.status().err())
+            "service "
+                + (task.scope().isEmpty() ? "" : task.scope() + "/")
+                + state.specOf(task).name()
+                + " is waiting: "
+                + task.status().err())
         .distinct()
         .sorted();
   }

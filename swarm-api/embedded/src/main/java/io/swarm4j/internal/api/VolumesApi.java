@@ -70,7 +70,8 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
 
   private CompletionStage<@Nullable Void> remove(String volume, boolean withData) {
     return engine.submit(tx -> {
-      if (VolumeCatalog.named(tx.volumes(), volume) == null && VolumeMarks.forgetShared(tx, engine.scope(), volume)) {
+      if (VolumeCatalog.named(tx.volumes(), volume) == null
+          && VolumeMarks.forgetShared(tx, engine.scope(), volume)) {
         return null;
       }
       Volume found = Lookup.TO_CHANGE.volume(tx.volumes(), volume);
@@ -136,10 +137,16 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
 
   private VolumeAcceptance acceptance(Transaction tx, String volume, String node) {
     List<Volume> all = tx.volumes();
-    boolean isPlain = all.stream().anyMatch(each -> each.name().equals(volume)) || VolumeCatalog.isMounted(tx, engine.scope(), volume);
+    boolean isPlain =
+        all.stream().anyMatch(each -> each.name().equals(volume))
+            || VolumeCatalog.isMounted(tx, engine.scope(), volume);
     Volume named = isPlain ? null : Lookup.TO_CHANGE.volume(all, volume);
     return VolumeAcceptance.of(
-        Confinement.whole(tx), engine.scope(), named == null ? volume : named.name(), named, Lookup.TO_CHANGE.node(tx, node));
+        Confinement.whole(tx),
+        engine.scope(),
+        named == null ? volume : named.name(),
+        named,
+        Lookup.TO_CHANGE.node(tx, node));
   }
 
   @Override
@@ -166,7 +173,8 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
 
   private void requireOperator() {
     if (!engine.scope().isEmpty()) {
-      throw new PermissionDeniedException("a restore concerns the volumes of all scopes; have the operator confirm it");
+      throw new PermissionDeniedException(
+          "a restore concerns the volumes of all scopes; have the operator confirm it");
     }
   }
 }

@@ -58,7 +58,8 @@ final class DataWaitWarnings implements Reconciler {
   private void warn(State state, TaskId id) {
     Task task = state.task(id);
     if (task != null && VolumeFindings.waitsForData(state, task)) {
-      LOG.warn("task={} waits: {}", state.qualifiedNameOf(task), Printable.line(task.status().err()));
+      LOG.warn(
+          "task={} waits: {}", state.qualifiedNameOf(task), Printable.line(task.status().err()));
     } else {
       noted.remove(id);
     }

@@ -360,9 +360,9 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   }
 
   private Runtime withRecords(NodeOptions node, Runtime runtime) {
-    return new RuntimeWithRecords(runtime, volumeRecords.computeIfAbsent(node.name(), _ -> new RecordedVolumes()));
+    return new RuntimeWithRecords(
+        runtime, volumeRecords.computeIfAbsent(node.name(), _ -> new RecordedVolumes()));
   }
-
 
   /** Creates and registers a new agent for a node, without starting the agent. */
   private LocalNode withAgent(NodeId id, NodeOptions node, String address, Runtime runtime) {
@@ -659,7 +659,6 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
         host.watches()::close,
         () -> Closeables.quietly(faults == null ? null : faults::prepareToClose),
         () -> options.containers().forEach(ContainerRuntimes::prepareToClose),
-        
         this::storeUsage,
         // Deletes the marker file whose presence at the next start would indicate a crash. This
         // must happen while the managers still hold the lock on the data directory.

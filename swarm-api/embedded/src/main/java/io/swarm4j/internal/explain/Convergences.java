@@ -379,13 +379,19 @@ public record Convergences(
     return ties.isEmpty()
         ? account
         : new ServiceAccount(
-            service, account.standing(), account.wanted(), account.running(), account.completed(),
-            account.doing() + "; it is " + ties, account.since(), account.problems());
+            service,
+            account.standing(),
+            account.wanted(),
+            account.running(),
+            account.completed(),
+            account.doing() + "; it is " + ties,
+            account.since(),
+            account.problems());
   }
 
   /** Returns a service's status, with its task counts and problems. */
   public ServiceAccount account(Service service) {
-    
+
     boolean job = service.spec().mode().isJob();
     TaskTally tally = TaskTally.of(view, service, steady, placement.eligibility());
     Verdict verdict = blocked(service);
@@ -393,7 +399,7 @@ public record Convergences(
       verdict = job ? judgeJob(service) : judge(service, tally);
     }
     List<Problem> problems = problemsAndRemarks(service, verdict.standing() == Standing.REACHED);
-    
+
     return new ServiceAccount(
         service,
         verdict.standing(),
@@ -406,15 +412,19 @@ public record Convergences(
   }
 
   /**
-   * Returns the problems of a service, followed by the warnings about the writers of its storage. Those about two writers are omitted
-   * if the service has not converged and has no other problem, because they would then look like the cause.
+   * Returns the problems of a service, followed by the warnings about the writers of its storage.
+   * Those about two writers are omitted if the service has not converged and has no other problem,
+   * because they would then look like the cause.
    */
   private List<Problem> problemsAndRemarks(Service service, boolean converged) {
     List<Problem> all = new ArrayList<>(converged ? remarks(service) : problems(service));
     if (converged || !all.isEmpty()) {
-      Stream.of(ConcurrentVolumeWriters.warning(service.spec()), ServerClaims.sharingReplicas(view, service, true))
+      Stream.of(
+              ConcurrentVolumeWriters.warning(service.spec()),
+              ServerClaims.sharingReplicas(view, service, true))
           .filter(warning -> !warning.isEmpty())
-          .forEach(warning -> all.add(new Problem(null, service.name(), TaskState.RUNNING, null, warning)));
+          .forEach(warning ->
+              all.add(new Problem(null, service.name(), TaskState.RUNNING, null, warning)));
     }
     for (String warning : WriterWarnings.of(view.in(service.scope()), service.spec())) {
       all.add(new Problem(null, service.name(), TaskState.RUNNING, null, warning));
@@ -423,7 +433,8 @@ public record Convergences(
   }
 
   /**
-   * Returns the issues that are still worth reporting for a converged service, such as tasks that are stuck stopping.
+   * Returns the issues that are still worth reporting for a converged service, such as tasks that
+   * are stuck stopping.
    */
   private List<Problem> remarks(Service service) {
     List<Problem> all = new ArrayList<>(ServiceProblems.stopping(view, service));

@@ -42,7 +42,7 @@ public record TaskExplainer(View view, PlacementModels placement, Instant now) {
     // Uses a set, because two sources may report the same problem.
     Set<String> problems = new LinkedHashSet<>();
     problems.add(Relocation.remark(view, task, TaskErrors.forExplanation(view, task).err()));
-    
+
     problems.add(StaleImages.noteOf(task));
     if (task.status().isStopping()) {
       problems.add(task.status().err());

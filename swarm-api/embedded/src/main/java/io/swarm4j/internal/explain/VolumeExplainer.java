@@ -39,7 +39,9 @@ public final class VolumeExplainer {
                 .filter(task -> VolumeCatalog.names(view, task).contains(volume.name()))
                 .map(view::nameOf));
     List<String> problems =
-        Stream.of(VolumeFindings.of(view, volume), waiting.isEmpty() ? "" : "tasks are waiting for this volume: " + waiting)
+        Stream.of(
+                VolumeFindings.of(view, volume),
+                waiting.isEmpty() ? "" : "tasks are waiting for this volume: " + waiting)
             .filter(problem -> !problem.isEmpty())
             .toList();
     return new Account(
@@ -66,11 +68,14 @@ public final class VolumeExplainer {
             + " more";
   }
 
-
-  /** Adds the volume that ties a task to its node, if there is one, to the reason why that node refuses it. */
+  /**
+   * Adds the volume that ties a task to its node, if there is one, to the reason why that node
+   * refuses it.
+   */
   static String withData(View view, Task task, String obstacle) {
     Home home = task.slot() instanceof SlotKey.Numbered ? Home.of(view, task) : Home.ANYWHERE;
-    return home.onlyNode() == null ? obstacle : obstacle + "; " + home.reason() + " (" + home.remedy() + ")";
+    return home.onlyNode() == null
+        ? obstacle
+        : obstacle + "; " + home.reason() + " (" + home.remedy() + ")";
   }
-
 }

@@ -73,7 +73,7 @@ public final class WaitReasons {
     } else if (TaskWaits.isWaitingForHome(task)) {
       return task.status().err();
     } else if (reason instanceof Reason.NoSuitableNode) {
-      
+
       String text =
           placements.computeIfAbsent(
               task.serviceId() + "/" + task.specVersion() + "/" + task.nodeId(),

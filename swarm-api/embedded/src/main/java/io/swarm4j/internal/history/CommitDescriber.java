@@ -80,7 +80,9 @@ public final class CommitDescriber {
         for (Volume.Claim claim : without(volume, (Volume) change.before())) {
           if (claim.movedBy() != null) {
             leftBehind.merge(
-                claim.movedBy(), "volume " + claim.source() + " stayed on node " + claim.formerHome(), (a, b) -> a + ", " + b);
+                claim.movedBy(),
+                "volume " + claim.source() + " stayed on node " + claim.formerHome(),
+                (a, b) -> a + ", " + b);
           }
         }
       }

@@ -256,10 +256,7 @@ public final class MemberNode implements AutoCloseable {
       }
       runtime = untilAssembled.own(newRuntime());
       runtime.locate(settings.directory());
-      withRecords =
-          new RuntimeWithRecords(
-              runtime,
-              new RecordedVolumes());
+      withRecords = new RuntimeWithRecords(runtime, new RecordedVolumes());
       if (network != null) {
         network.begin(own.credentials().identity().node(), state::view, state.feed());
         DataPlanes.rememberKernel(settings, identity().node());

@@ -48,7 +48,10 @@ public final class OperatorRoutes {
         .addAsync("POST", "/swarm4j/services/{name}/abort", DEPLOY, this::abort)
         .addAsync("POST", "/swarm4j/volumes/accept", OPERATOR, this::acceptVolume)
         .addAsync("POST", "/swarm4j/volumes/release", OPERATOR, this::releaseVolume)
-        .get("/swarm4j/volumes/restore", OPERATOR, call -> text(lines(access.swarm().volumes().checkRestore())))
+        .get(
+            "/swarm4j/volumes/restore",
+            OPERATOR,
+            call -> text(lines(access.swarm().volumes().checkRestore())))
         .addAsync("POST", "/swarm4j/volumes/restore", OPERATOR, call -> confirmRestore())
         .post("/swarm4j/backup", OPERATOR, this::backup)
         .post("/swarm4j/finish-upgrade", OPERATOR, this::finishUpgrade);
@@ -67,7 +70,7 @@ public final class OperatorRoutes {
     if (swarm == null) {
       return CompletableFuture.completedFuture(text(verdict(found)));
     }
-    
+
     swarm.portProblems().stream().map(PortProblem::toString).forEach(found::add);
     return (repair ? swarm.doctor().repairAsync() : swarm.doctor().checkAsync())
         .thenApply(diagnoses -> {
@@ -78,14 +81,15 @@ public final class OperatorRoutes {
             each.differences()
                 .forEach(difference ->
                     found.add(
-                          difference.place().equals(SwarmFindings.PLACE)
-                              ? difference.actual()
-                              : each.place() + (repair && difference.remedy().isEmpty() ? ", repaired: " : ": ") + difference));
+                        difference.place().equals(SwarmFindings.PLACE)
+                            ? difference.actual()
+                            : each.place()
+                                + (repair && difference.remedy().isEmpty() ? ", repaired: " : ": ")
+                                + difference));
           }
           return text(verdict(found) + (withNotices ? notices(diagnoses) : ""));
         });
   }
-
 
   private CompletionStage<Response> acceptVolume(Call call) {
     String volume = call.query().get("volume", "");
@@ -97,9 +101,7 @@ public final class OperatorRoutes {
     }
     SwarmVolumes volumes = access.swarm().scopes().open(call.query().get("scope", "")).volumes();
     return volumes
-        .acceptAsync(
-            expanded(volumes, volume),
-            ShortIds.expand(node, access.swarm().nodes()::get))
+        .acceptAsync(expanded(volumes, volume), ShortIds.expand(node, access.swarm().nodes()::get))
         .thenApply(done ->
             text(
                 "the copy on node "
@@ -126,11 +128,16 @@ public final class OperatorRoutes {
     SwarmVolumes volumes = access.swarm().scopes().open(call.query().get("scope", "")).volumes();
     return volumes
         .releaseAsync(expanded(volumes, volume))
-        .thenApply(_ -> text("volume " + Printable.line(volume) + " is released; its files are kept"));
+        .thenApply(
+            _ -> text("volume " + Printable.line(volume) + " is released; its files are kept"));
   }
 
   private CompletionStage<Response> confirmRestore() {
-    return access.swarm().volumes().confirmRestoreAsync().thenApply(_ -> text("tasks can start with local volumes"));
+    return access
+        .swarm()
+        .volumes()
+        .confirmRestoreAsync()
+        .thenApply(_ -> text("tasks can start with local volumes"));
   }
 
   private static String verdict(List<String> found) {

@@ -53,7 +53,6 @@ final class StoredVolumes {
     view = swarm == null ? View.EMPTY : swarm.view();
     self = access.seat().nodeId();
     all = view.volumes();
-    
   }
 
   boolean isHere(Volume volume) {

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which volumes of this node are recorded, so that they are not dangling and no prune deletes
- * them. A node without a leader cannot know that, and protects all its named volumes.
+ * Decides which volumes of this node are recorded, so that they are not dangling and no prune
+ * deletes them. A node without a leader cannot know that, and protects all its named volumes.
  */
 final class VolumeProtection {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeProtection.class);
@@ -36,7 +36,9 @@ final class VolumeProtection {
     RecordedVolumes records = records(access);
     if (isMember(access) && whole != null && access.isManager() && !access.seat().isLeaderless()) {
       // The node's own records add those that are made while a prune is in progress.
-      Predicate<Held> stored = VolumeCatalog.on(Access.allScopes(whole).view(), NodeId.parse(access.seat().nodeId()))::contains;
+      Predicate<Held> stored =
+          VolumeCatalog.on(Access.allScopes(whole).view(), NodeId.parse(access.seat().nodeId()))
+              ::contains;
       long revision = whole.knownView().revision();
       claimed = stored.or(volume -> records.revision() > revision && records.protects(volume));
     } else {
