@@ -13,6 +13,7 @@ import io.swarm4j.Swarm;
 import io.swarm4j.compose.ComposeException;
 import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
+import io.swarm4j.model.Reason;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SwarmException;
@@ -443,7 +444,8 @@ class ComposeUpTest {
                 swarm.await(
                     view ->
                         view.tasksOf(view.serviceNamed("shop_pg").id()).stream()
-                            .anyMatch(task -> task.status().err().contains("a removed service")),
+                            .anyMatch(task ->
+                                task.status().reason() instanceof Reason.AwaitingPredecessor),
                     LIMIT))
             .isTrue();
         assertThat(shop.running("shop_")).isEmpty();
