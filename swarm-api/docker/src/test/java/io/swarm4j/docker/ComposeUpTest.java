@@ -371,6 +371,27 @@ class ComposeUpTest {
   }
 
   @Test
+  void deploymentDoesNotCreateARecordedFolderAgain() throws Exception {
+    shop.write("services: {db: {image: 'localhost/db:1', SERVER, volumes: ['./data:/data']}}");
+    Swarm swarm = shop.start();
+    shop.up(swarm);
+    swarm.services().remove("shop_db");
+    assertThat(swarm.await(view -> view.tasks().isEmpty(), LIMIT)).isTrue();
+    Files.delete(folder.resolve("data"));
+
+    shop.deploy(swarm);
+
+    assertThat(
+            swarm.await(
+                view ->
+                    view.tasks().stream()
+                        .anyMatch(task -> task.status().err().contains("is missing on node")),
+                LIMIT))
+        .isTrue();
+    assertThat(folder.resolve("data")).doesNotExist();
+  }
+
+  @Test
   void deploymentWarnsOnlyOfServicesThatTheFileNoLongerHas() throws Exception {
     String service = "{image: 'localhost/plain:1', scale: 0%s}";
     String plain = service.formatted("");

@@ -13,6 +13,7 @@ import io.swarm4j.testing.Feature;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -173,6 +174,19 @@ class PlainContainersTest {
     assertThat(page(8092, "/balance/1")).contains("\"customer\":{");
     docker("rm -f company_balance_1 company_customer_1").ok();
     docker("network rm company_default").ok();
+  }
+
+  @Test
+  void removingAVolumeRemovesItsParts() {
+    List<String> others = List.of("rows2.part-0123456789ab", "rows.part-time");
+    Stream.concat(others.stream(), Stream.of("rows", "rows.part-0123456789ab"))
+        .forEach(name -> docker("volume create " + name).ok());
+
+    docker("volume rm rows").ok();
+
+    assertThat(docker("volume ls -q -f name=rows").lines())
+        .containsExactlyInAnyOrderElementsOf(others);
+    others.forEach(name -> docker("volume rm " + name).ok());
   }
 
   @Test

@@ -23,8 +23,7 @@ public final class EngineVolumeNames {
 
   /** Returns the scope and the name by which services mount a volume, unless it is anonymous. */
   public static Optional<Held> parse(String atEngine) {
-    // A part holds an image's VOLUME below a named volume, and is protected with that volume.
-    String name = atEngine.replaceFirst("\\.part-[0-9a-f]{12}$", "");
+    String name = withoutPart(atEngine);
     Matcher scoped = SCOPED.matcher(name);
     try {
       if (scoped.matches()) {
@@ -34,6 +33,14 @@ public final class EngineVolumeNames {
       // The volume belongs to the default scope.
     }
     return ANONYMOUS.matcher(name).matches() ? Optional.empty() : Optional.of(new Held(null, name));
+  }
+
+  /**
+   * Returns the name of the volume to which a part belongs, and any other name unchanged. A part
+   * holds an image's {@code VOLUME} below a named volume.
+   */
+  public static String withoutPart(String atEngine) {
+    return atEngine.replaceFirst("\\.part-[0-9a-f]{12}$", "");
   }
 
   /** Checks whether the name of a record is the path of a bind folder. */

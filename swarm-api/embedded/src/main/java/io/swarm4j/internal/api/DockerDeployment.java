@@ -328,7 +328,10 @@ final class DockerDeployment {
   private CompletionStage<Deployment> write(RequestContext context, Write write, Survey survey) {
     BindFolders folders = new BindFolders();
     if (!host.isTenant()) {
-      warnings.addAll(folders.create(reading.folders()));
+      // A recorded folder that is missing has lost its data, so its tasks must wait.
+      Set<String> unrecorded = new HashSet<>(reading.folders());
+      host.known().volumes().forEach(volume -> unrecorded.remove(volume.name()));
+      warnings.addAll(folders.create(unrecorded));
     }
     return write
         .submit(context, (tx, deploy) -> write(tx, deploy, survey))

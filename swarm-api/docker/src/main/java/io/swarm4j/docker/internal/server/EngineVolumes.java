@@ -49,10 +49,6 @@ public final class EngineVolumes {
     return EngineVolumeNames.parse(name).isEmpty();
   }
 
-  private static String withoutPart(String name) {
-    return name.replaceFirst("\\.part-[0-9a-f]{12}$", "");
-  }
-
   /**
    * Lists the engine's named local volumes. Each result contains the volume's scope and the name by
    * which the services of that scope mount it.
@@ -61,7 +57,7 @@ public final class EngineVolumes {
     return list(engine, "driver", "local").stream()
         .filter(volume -> !hasNoNode(options(volume)))
         .map(InspectVolumeResponse::getName)
-        .filter(name -> withoutPart(name).equals(name))
+        .filter(name -> EngineVolumeNames.withoutPart(name).equals(name))
         .flatMap(name -> EngineVolumeNames.parse(name).stream())
         .toList();
   }
@@ -123,7 +119,7 @@ public final class EngineVolumes {
             || labels(volume).keySet().stream()
                 .filter(key -> key.startsWith(HAS_PART + PART))
                 .map(key -> name + key.substring(HAS_PART.length()))
-                .filter(part -> withoutPart(part).equals(name))
+                .filter(part -> EngineVolumeNames.withoutPart(part).equals(name))
                 .anyMatch(isMissing);
     return incomplete ? Location.ABSENT : locate(tools, volume);
   }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.agent.Volumes;
 import io.swarm4j.agent.Volumes.Volume;
+import io.swarm4j.agent.internal.EngineVolumeNames;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Answers;
@@ -248,7 +249,36 @@ public final class VolumeRoutes {
         .thenCompose(answer ->
             answer.status() >= 500 && call.query().flag("force")
                 ? engine.answer(call)
+                : CompletableFuture.completedFuture(answer))
+        .thenCompose(answer ->
+            answer.status() == 204 || answer.status() == 404
+                ? removeParts(engine, name, answer)
                 : CompletableFuture.completedFuture(answer));
+  }
+
+  /**
+   * Deletes the parts of a volume that is gone, whose files would otherwise appear in a new volume
+   * of that name. Returns the engine's first refusal, or else {@code answer}.
+   */
+  private static CompletionStage<Response> removeParts(
+      LocalEngine engine, String name, Response answer) {
+    return engine
+        .read("/volumes")
+        .thenCompose(all -> {
+          CompletionStage<Response> result = CompletableFuture.completedFuture(answer);
+          for (JsonNode volume : all.path("Volumes")) {
+            String part = volume.path("Name").asText();
+            if (!part.equals(name) && EngineVolumeNames.withoutPart(part).equals(name)) {
+              result =
+                  result.thenCompose(before ->
+                      engine
+                          .delete("/volumes/" + part)
+                          .thenApply(
+                              now -> now.status() == 204 || now.status() == 404 ? before : now));
+            }
+          }
+          return result;
+        });
   }
 
   private static ApiException missing(String name) {
