@@ -54,6 +54,7 @@ class ScopeWalkTest {
   static {
     decide(Decision.CLOSED, Swarm.class, "audit auditReport counts doctor faults finishUpgrade");
     decide(Decision.CLOSED, Swarm.class, "nodes rebalance scopes update workers");
+    decide(Decision.CLOSED, SwarmVolumes.class, "checkRestore confirmRestore");
     decide(Decision.PART, Swarm.class, "configs history jobs knownHistory networks secrets");
     decide(Decision.PART, Swarm.class, "records services stacks tasks volumes");
     decide(Decision.PART, Services.class, "asGiven");

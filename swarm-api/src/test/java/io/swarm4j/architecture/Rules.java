@@ -295,7 +295,7 @@ final class Rules {
   static ArchRule onlyListedClassesAccessAllScopes() {
     return CompositeArchRule.of(
             onlyCall(
-                "RequestReceipts|RequestLedger|NewRequest|QueueReport|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|FailedStarts|ScenarioApplication|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes|DataPolicies|WriterWarnings|NodeProcess|SpreadNotices|CommitBatch",
+                "RequestReceipts|RequestLedger|NewRequest|QueueReport|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|FailedStarts|ScenarioApplication|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|DoctorApi|Home|VolumeCatalog|DataPolicies|WriterWarnings|NodeProcess|SpreadNotices|CommitBatch",
                 Confinement.class,
                 "whole"))
         .and(
@@ -305,7 +305,7 @@ final class Rules {
                 "whole"))
         .and(
             onlyCall(
-                "LabelledVolumes|LastSlots|StopgapSlots|StorageClaims|TaskGrants|VolumeCopies|VolumeProbes",
+                "LastSlots|ServerClaims|StorageClaims|TaskGrants|VolumeCopies|VolumeMarks|VolumeProbes",
                 RecordKind.class,
                 "fromAnyScope"))
         .because("a new caller needs a review, and a row in ScopeWalkTest");
