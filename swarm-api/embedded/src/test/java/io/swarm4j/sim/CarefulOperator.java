@@ -351,12 +351,12 @@ final class CarefulOperator {
 
   private void accept(Copy copy) {
     sim.cluster().note(copy + " is accepted");
+    rows.accepted(copy); // A task on the manager can start before the call returns.
     boolean isOfRemovedNode =
         scope.volumes().list().stream()
             .filter(each -> each.qualifiedName().equals(copy.toString()))
             .anyMatch(each -> sim.cluster().view().node(each.home()) == null);
     scope.volumes().accept(isOfRemovedNode ? copy.toString() : copy.volume(), copy.machine());
-    rows.accepted(copy);
   }
 
   /** Accepts one copy in place of another. */
