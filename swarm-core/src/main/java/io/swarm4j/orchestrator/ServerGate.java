@@ -120,9 +120,9 @@ final class ServerGate {
             && !tx.specOf(task).isFenced()
             && LostRevisions.of(tx).unconfirmed();
     // A replica that has waited must not take the data between the two tasks of an updated slot.
+    Task former = claim.rival() == null ? null : tx.task(claim.rival());
     boolean yields =
-        claim.rival() != null
-            && tx.task(claim.rival()) instanceof Task former
+        former != null
             && former.serviceId().equals(task.serviceId())
             && !former.slot().equals(task.slot())
             && ServiceWrites.isRollingOut(service)

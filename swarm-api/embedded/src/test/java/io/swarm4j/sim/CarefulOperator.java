@@ -118,10 +118,11 @@ final class CarefulOperator {
    * Checks whether a move has yet to stop a task's predecessor, because other replicas are missing.
    */
   private static boolean awaitsItsTurn(View view, Task task) {
-    return task.status().reason() instanceof Reason.AwaitingPredecessor(TaskId id)
-        && view.task(id) instanceof Task former
-        && former.isDesiredAlive()
-        && task.desiredState() == TaskState.READY;
+    Task former =
+        task.status().reason() instanceof Reason.AwaitingPredecessor(TaskId id)
+            ? view.task(id)
+            : null;
+    return former != null && former.isDesiredAlive() && task.desiredState() == TaskState.READY;
   }
 
   private String problems() {

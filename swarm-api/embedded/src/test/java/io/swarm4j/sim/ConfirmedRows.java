@@ -226,8 +226,8 @@ final class ConfirmedRows {
   }
 
   private void starting(String machine, SimulatedContainer container) {
-    if (cluster.view().task(container.task()) instanceof Task task
-        && task.state().isBefore(TaskState.RUNNING)) {
+    Task task = cluster.view().task(container.task());
+    if (task != null && task.state().isBefore(TaskState.RUNNING)) {
       observe(cluster.view(), task);
     }
     TaskContext context = container.context();
