@@ -67,9 +67,12 @@ final class VolumeProtection {
 
   /**
    * Records that a user has given a volume's data up, and returns whether the node expected that
-   * data.
+   * data. Removing only a part of a volume gives nothing up.
    */
   static boolean removed(Access access, String name) {
+    if (!EngineVolumeNames.withoutPart(name).equals(name)) {
+      return false;
+    }
     RecordedVolumes records = records(access);
     Optional<Held> expected = EngineVolumeNames.parse(name).filter(records::mustExist);
     expected.ifPresent(volume -> records.setGivenUp(volume, true));
