@@ -1,6 +1,7 @@
 package io.swarm4j.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.TaskContext;
@@ -145,6 +146,17 @@ class TaskVolumesTest {
         .filter(name -> name.contains(".part-"))
         .forEach(part -> host.docker("volume", "rm", part));
     assertThat(locate(next, "rows")).isEqualTo(Location.ABSENT);
+  }
+
+  @Test
+  void newVolumeDoesNotGetThePartOfARemovedOne() {
+    append(task(1, ABOVE), "a");
+    host.docker("volume", "rm", "rows");
+
+    assertThatThrownBy(() -> append(task(1, ABOVE), "b"))
+        .hasMessageContaining("docker volume rm " + volumes().getFirst());
+    host.docker("volume", "rm", volumes().getFirst());
+    assertThat(append(task(1, ABOVE), "c")).isEqualTo("c");
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.swarm4j.docker.internal.container.ContainerMounts;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.server.SlotRecords.Entry;
 import io.swarm4j.docker.internal.server.SlotRecords.Kind;
+import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
@@ -185,18 +186,33 @@ public final class UnnamedVolumes {
             .orElse(!volume.driverOptions().containsKey("device"));
   }
 
-  private static void addPart(TaskContext task, List<Mount> mounts, Mount volume, String target) {
+  private void addPart(TaskContext task, List<Mount> mounts, Mount volume, String target) {
     String below = target.substring(FenceLabels.normalized(volume.target()).length());
     String suffix =
         EngineVolumes.PART
             + EngineVolumes.digest(
                 FenceLabels.normalized(Objects.toString(volume.subpath(), "") + "/" + below));
+    String whole = Objects.requireNonNull(volume.source());
+    // The engine creates a volume before its parts, so this order cannot misjudge another start.
+    if (EngineVolumes.inspect(tools.engine(), whole + suffix).isPresent()
+        && EngineVolumes.inspect(tools.engine(), whole).isEmpty()) {
+      throw new ConflictException(
+          "volume "
+              + whole
+              + " is gone, but its former files at "
+              + target
+              + " remain; delete them with docker volume rm "
+              + whole
+              + suffix
+              + ", or keep them with docker volume create "
+              + whole);
+    }
     mounts.replaceAll(mount ->
         mount.target().equals(volume.target())
             ? withLabel(mount, EngineVolumes.HAS_PART + suffix, below)
             : mount);
     mounts.add(
-        Mount.volume(volume.source() + suffix, target)
+        Mount.volume(whole + suffix, target)
             .withReadOnly(volume.readOnly())
             .withLabels(ContainerLabels.ofScope(task)));
   }
