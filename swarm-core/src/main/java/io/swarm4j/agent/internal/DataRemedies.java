@@ -67,11 +67,17 @@ public final class DataRemedies {
 
   /** Returns the advice for data that is on a node which cannot take the task. */
   public static String move(Volume copy) {
+    String copying =
+        EngineVolumeNames.isFolder(copy.name())
+            ? "copy the data to another node and "
+            : "copy the data, including any *.part-* volumes, to another node and ";
     if (copy.claims().isEmpty()) {
       // A volume without a record can be neither released nor named together with its node.
-      return "copy the data to another node and " + choose(copy);
+      return copying + choose(copy);
     }
-    return "stop the tasks that use it and then copy the data to another node and run "
+    return "stop the tasks that use it and then "
+        + copying
+        + "run "
         + command("accept", copy.scope(), copy.qualifiedName() + " NODE")
         + ", or "
         + release(copy.scope(), copy.qualifiedName());
