@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class StorageSettingsTest {
   private static final String WRITER = "swarm4j.storage.single-writer";
-  private static final String LOCAL_DATA = "swarm4j.moves.local-data";
   private static final Duration SETTLE = Duration.ofMinutes(3);
   private static final Mount SHOP = Mount.bind("/mnt/shop", "/data");
   private static final Mount CHOSEN = SHOP.withSource("/mnt/{{env \"DB\"}}");

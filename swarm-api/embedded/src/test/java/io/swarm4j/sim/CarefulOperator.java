@@ -465,7 +465,7 @@ final class CarefulOperator {
     try {
       accept(copy);
       return true;
-    } catch (NotFoundException unused) {
+    } catch (NotFoundException _) {
       return false;
     }
   }
