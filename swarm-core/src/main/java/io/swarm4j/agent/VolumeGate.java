@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps one task from getting its volumes until they hold its data, have no former writer, and the
  * leader permits its server to run. The leader states its conditions in {@link VolumeNeeds}, and
- * the node's records say which volumes must exist. A waiting task does not fail, so it
- * uses no restart attempt.
+ * the node's records say which volumes must exist. A waiting task does not fail, so it uses no
+ * restart attempt.
  *
  * <p>This class is confined to the agent's loop.
  */
