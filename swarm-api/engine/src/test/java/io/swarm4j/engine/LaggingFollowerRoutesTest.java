@@ -12,13 +12,19 @@ import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
+import io.swarm4j.store.internal.Encoded;
+import io.swarm4j.store.internal.LostRevisions;
 import io.swarm4j.time.RealTime;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -182,17 +188,27 @@ class LaggingFollowerRoutesTest {
                       "data",
                       home.id(),
                       "w1",
-                      List.of(),
+                      List.of(new Volume.Claim("db", new SlotKey.Numbered(1), "data", null, "")),
                       false)));
         };
     row("DELETE /volumes/{id}", volume, "data", "");
-    query(
-        "POST /swarm4j/volumes/accept",
+    Runnable onlyVolume =
         () -> {
           leader.volumes().list().forEach(each -> leader.volumes().release(each.qualifiedName()));
           volume.run();
-        },
-        "volume=data&node=w1");
+        };
+    query("POST /swarm4j/volumes/accept", onlyVolume, "volume=data@w1&node=m1");
+    query("POST /swarm4j/volumes/release", onlyVolume, "volume=data@w1");
+    Payload unconfirmed = Encoded.of(LostRevisions.class, new LostRevisions(List.of(), true));
+    Runnable restored =
+        () ->
+            managers.write(tx -> {
+              StoredRecord record =
+                  StoredRecord.of(Scope.DEFAULT, "swarm4j.lost-revisions", "all", unconfirmed);
+              StoredRecord present = tx.record(record.id());
+              tx.put(present == null ? record : record.withMeta(present.meta()));
+            });
+    query("POST /swarm4j/volumes/restore", restored, "");
     update(
         "POST /swarm/update",
         () ->

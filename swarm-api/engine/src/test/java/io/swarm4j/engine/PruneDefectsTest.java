@@ -41,7 +41,10 @@ class PruneDefectsTest extends DefectsContract {
                 named("a prune ignores a claim that arises meanwhile (9a8ac5447)", 3)
                     .edit(PRUNE, "return protection.covers(name)", "return false"),
                 named("a prune deletes claimed volumes after the node has left (6fcd07ed2)", 2)
-                    .edit(PROTECTION, "former.manifest() != null &&", "false &&"))));
+                    .edit(
+                        PROTECTION,
+                        "claimed = records::protects;",
+                        "claimed = volume -> isMember(access) && records.protects(volume);"))));
   }
 
   @ParameterizedTest
