@@ -70,7 +70,12 @@ class RehearsalTest {
 
     assertThat(copy.warnings()).anyMatch(warning -> warning.contains("only rehearses a restore"));
     assertThat(copy.swarm().records("note", Records.Codec.TEXT).get("kept")).isEqualTo("1");
-    assertThat(copy.swarm().doctor().check()).allMatch(each -> each.isHealthy());
+    assertThat(copy.swarm().doctor().check())
+        .singleElement()
+        .satisfies(diagnosis -> {
+          assertThat(diagnosis.failure()).isEmpty();
+          assertThat(diagnosis.differences()).singleElement().asString().contains("node w1");
+        });
     copy.swarm().services().create(TestNodes.idle("new", 1));
     TestNodes.awaitState(copy, worker.id(), NodeState.DOWN);
     assertThat(copy.swarm().services().tasks("new")).isEmpty();
