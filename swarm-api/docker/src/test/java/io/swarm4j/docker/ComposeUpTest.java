@@ -377,7 +377,7 @@ class ComposeUpTest {
     shop.up(swarm);
     swarm.services().remove("shop_db");
     assertThat(swarm.await(view -> view.tasks().isEmpty(), LIMIT)).isTrue();
-    Files.delete(folder.resolve("data"));
+    Files.move(folder.resolve("data"), folder.resolve("moved"));
 
     shop.deploy(swarm);
 

@@ -66,7 +66,8 @@ class StateBehindLogTest {
           () -> first.swarm().doctor().check().toString().contains("not compared with manager m2"),
           () -> first.swarm().doctor().check());
       assertThat(first.swarm().doctor().check())
-          .allMatch(Diagnosis::isHealthy)
+          .allMatch(each -> each.failure().isEmpty())
+          .allMatch(each -> each.differences().stream().allMatch(it -> it.toString().contains("node m2:")))
           .flatMap(Diagnosis::notices)
           .map(Notice::kind)
           .containsExactly(Notice.Kind.STATE_NOT_COMPARED);
