@@ -1,6 +1,5 @@
 package io.swarm4j.orchestrator;
 
-import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
@@ -10,6 +9,7 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.LostRevisions;
+import io.swarm4j.volume.internal.DataPolicies;
 import io.swarm4j.volume.internal.ServerClaims;
 import io.swarm4j.volume.internal.ServerClaims.Claim;
 import io.swarm4j.volume.internal.VolumeClaims;
@@ -113,7 +113,7 @@ final class ServerGate {
         || !task.isDesiredAlive()) {
       return;
     }
-    TaskId rival = VolumeSharing.isDeclared(service.spec()) ? null : rival(tx, claim);
+    TaskId rival = DataPolicies.isMultiWriter(service.spec()) ? null : rival(tx, claim);
     // A single writer has its lease, which outlasts a restore.
     boolean unconfirmed =
         !claim.places().isEmpty()

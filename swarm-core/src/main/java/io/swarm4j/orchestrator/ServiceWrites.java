@@ -1,6 +1,5 @@
 package io.swarm4j.orchestrator;
 
-import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Hold;
 import io.swarm4j.model.NotFoundException;
@@ -20,6 +19,7 @@ import io.swarm4j.model.UpdateStatus.State;
 import io.swarm4j.model.internal.AbortedRelease;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.DataPolicies;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -203,7 +203,7 @@ public final class ServiceWrites {
   private static boolean hasSamePolicies(ServiceSpec old, ServiceSpec now) {
     return old.effectiveUpdate().equals(now.effectiveUpdate())
         && old.effectiveRollback().equals(now.effectiveRollback())
-        && VolumeSharing.isDeclared(old) == VolumeSharing.isDeclared(now);
+        && DataPolicies.isMultiWriter(old) == DataPolicies.isMultiWriter(now);
   }
 
   /**

@@ -145,6 +145,7 @@ class NodeRecoveryTest {
                 : withVolumes("m1", List.of()).forceNewCluster(nodes.builder("m1").planRecovery()));
 
     Swarm swarm = recovered.swarm();
+    TestNodes.awaitState(recovered, recovered.id(), Node.NodeState.READY);
     assertThat(swarm.volumes().checkRestore())
         .containsExactly("node x2 has not joined again, and may have newer data");
     swarm.volumes().confirmRestore();

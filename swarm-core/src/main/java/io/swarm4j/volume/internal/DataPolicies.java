@@ -20,6 +20,11 @@ import java.util.List;
 public final class DataPolicies {
   private DataPolicies() {}
 
+  /** Checks whether a service has declared that several servers may share its data. */
+  public static boolean isMultiWriter(ServiceSpec spec) {
+    return VolumeSharing.isDeclared(spec);
+  }
+
   /**
    * Checks whether the current spec or a retained earlier one {@linkplain #hasLocalData has local
    * data}.
