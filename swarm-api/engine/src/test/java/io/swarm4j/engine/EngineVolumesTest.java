@@ -57,7 +57,7 @@ class EngineVolumesTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void theVolumeOfAnotherNodeIsAvailableOnlyOnTheSameEngine(boolean shared) {
-    HOSTS.host(0).docker("volume", "create", "second");
+    String second = "second-" + shared;
     try (Swarm swarm =
         Swarm.builder()
             .workers(1)
@@ -66,9 +66,10 @@ class EngineVolumesTest {
             .runtime("w1", onHost(shared ? 0 : 1))
             .start()) {
       start(swarm, database("a", "first").withConstraint("node.hostname==m1"));
-      start(swarm, database("b", "second").withConstraint("node.hostname==w1"));
+      start(swarm, database("b", second).withConstraint("node.hostname==w1"));
+      HOSTS.host(0).docker("volume", "create", second);
 
-      swarm.services().create(database("both", "first", "second"));
+      swarm.services().create(database("both", "first", second));
 
       if (shared) {
         swarm.services().awaitConverged("both", LIMIT);
@@ -105,7 +106,7 @@ class EngineVolumesTest {
       start(node.swarm(), database("db", "rows"));
       node.leave(true);
       host.docker("container", "prune", "-f");
-      host.docker("volume", "create", "stray");
+      String anonymous = host.docker("volume", "create").strip();
       Requests requests = new Requests(api.hosts().get(0));
 
       assertThat(
@@ -113,11 +114,11 @@ class EngineVolumesTest {
                   .get("/volumes?filters=%7B%22dangling%22%3A%5B%22true%22%5D%7D")
                   .json()
                   .findValuesAsText("Name"))
-          .contains("stray")
+          .contains(anonymous)
           .doesNotContain("rows");
       assertThat(requests.post("/v1.41/volumes/prune", "").json().path("Warnings").toString())
           .contains("kept rows");
-      assertThat(host.docker("volume", "ls", "-q")).contains("rows").doesNotContain("stray");
+      assertThat(host.docker("volume", "ls", "-q")).contains("rows").doesNotContain(anonymous);
     }
   }
 }
