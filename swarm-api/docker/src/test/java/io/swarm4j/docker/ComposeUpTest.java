@@ -372,12 +372,12 @@ class ComposeUpTest {
 
   @Test
   void deploymentDoesNotCreateARecordedFolderAgain() throws Exception {
-    shop.write("services: {db: {image: 'localhost/db:1', SERVER, volumes: ['./data:/data']}}");
+    shop.write("services: {db: {image: 'localhost/db:1', SERVER, volumes: ['./rows:/data']}}");
     Swarm swarm = shop.start();
     shop.up(swarm);
     swarm.services().remove("shop_db");
     assertThat(swarm.await(view -> view.tasks().isEmpty(), LIMIT)).isTrue();
-    Files.move(folder.resolve("data"), folder.resolve("moved"));
+    Files.delete(folder.resolve("rows"));
 
     shop.deploy(swarm);
 
@@ -388,7 +388,7 @@ class ComposeUpTest {
                         .anyMatch(task -> task.status().err().contains("is missing on node")),
                 LIMIT))
         .isTrue();
-    assertThat(folder.resolve("data")).doesNotExist();
+    assertThat(folder.resolve("rows")).doesNotExist();
   }
 
   @Test

@@ -135,6 +135,9 @@ class TenantWalkTest {
       OPERATOR   POST /swarm4j/backup
       OPERATOR   POST /swarm4j/finish-upgrade
       OPERATOR   POST /swarm4j/volumes/accept
+      OPERATOR   POST /swarm4j/volumes/release
+      OPERATOR   GET /swarm4j/volumes/restore
+      OPERATOR   POST /swarm4j/volumes/restore
       OPERATOR   GET /swarm4j/scopes
       OPERATOR   POST /swarm4j/scopes/policy?name=acme
       OPERATOR   POST /swarm4j/scopes/create?name=more
