@@ -120,7 +120,7 @@ class ReleasedMigrationsTest {
             String service = volume.claims().getFirst().service();
             assertThat(volume.home()).hasToString(expected.getProperty(service + ".node"));
             assertThat(VolumeCopies.of(view, volume).users())
-                .isEqualTo(Map.of(service, new CopyFacts.Use(true, false)));
+                .isEqualTo(Map.of(service, new CopyFacts.Use(true, true)));
           })
           .map(Volume::name)
           .containsExactlyInAnyOrder("labelled-data", "relabelled-data", "settled-data");

@@ -8,7 +8,6 @@ import io.swarm4j.docker.DockerRuntime;
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.docker.PullPolicy;
 import io.swarm4j.model.Mount;
-import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.testing.DockerHosts;
@@ -81,7 +80,7 @@ class EngineVolumesTest {
                     view ->
                         view.tasks().stream()
                             .anyMatch(
-                                task -> task.status().reason() instanceof Reason.AwaitingVolume),
+                                task -> task.status().err().startsWith("volume first is on node m1, but")),
                     LIMIT))
             .isTrue();
       }

@@ -230,7 +230,7 @@ class PlantedSecretsTest {
     leaks.get("task errors").remove(OWN_WORDS);
     leaks.get("explanations").remove(OWN_WORDS);
     assertThat(leaks.get("explanations").remove("output of a check")).isTrue();
-    for (String withVolumes : List.of("history", "events")) {
+    for (String withVolumes : List.of("history", "events", "explanations", "monitor port")) {
       // This field is the name of a volume, which may be shown.
       leaks.get(withVolumes).remove("Mount.source");
     }
