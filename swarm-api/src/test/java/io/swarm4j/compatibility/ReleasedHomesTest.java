@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ScopePolicy;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -34,6 +36,13 @@ class ReleasedHomesTest {
       assertThat(swarm.scopes().get("acme").policy())
           .isEqualTo(ScopePolicy.NONE.withAwaitsRemovedNodes(false).withChecksImages(false));
       assertThat(swarm.volumes().get("data").hostname()).isEqualTo("old");
+      // The stored task is pinned to the removed node, so a task without a node replaces it.
+      Predicate<Task> waitsWithoutNode =
+          task -> task.desiredState() == TaskState.RUNNING && task.nodeId() == null;
+      assertThat(
+              swarm.await(
+                  view -> view.tasks().stream().anyMatch(waitsWithoutNode), Duration.ofSeconds(60)))
+          .isTrue();
       assertThat(swarm.services().tasks("db"))
           .filteredOn(task -> task.desiredState() == TaskState.RUNNING)
           .singleElement()
