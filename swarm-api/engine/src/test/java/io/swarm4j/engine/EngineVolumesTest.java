@@ -79,8 +79,8 @@ class EngineVolumesTest {
                 swarm.await(
                     view ->
                         view.tasks().stream()
-                            .anyMatch(
-                                task -> task.status().err().startsWith("volume first is on node m1, but")),
+                            .anyMatch(task ->
+                                task.status().err().startsWith("volume first is on node m1, but")),
                     LIMIT))
             .isTrue();
       }

@@ -67,7 +67,8 @@ class StateBehindLogTest {
           () -> first.swarm().doctor().check());
       assertThat(first.swarm().doctor().check())
           .allMatch(each -> each.failure().isEmpty())
-          .allMatch(each -> each.differences().stream().allMatch(it -> it.toString().contains("node m2:")))
+          .allMatch(each ->
+              each.differences().stream().allMatch(it -> it.toString().contains("node m2:")))
           .flatMap(Diagnosis::notices)
           .map(Notice::kind)
           .containsExactly(Notice.Kind.STATE_NOT_COMPARED);
