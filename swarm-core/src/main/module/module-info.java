@@ -30,6 +30,12 @@ module io.swarm4j.core {
   exports io.swarm4j.agent.protocol to
       io.swarm4j,
       io.swarm4j.node;
+  exports io.swarm4j.archive.internal to
+      io.swarm4j,
+      io.swarm4j.docker,
+      io.swarm4j.engine,
+      io.swarm4j.process,
+      io.swarm4j.programs;
   exports io.swarm4j.assembly.internal to
       io.swarm4j,
       io.swarm4j.node;

@@ -2,18 +2,20 @@ package io.swarm4j;
 
 import io.swarm4j.model.Account;
 import io.swarm4j.model.Volume;
+import java.io.InputStream;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
 
 /**
- * Lists, moves and releases the named local volumes of all nodes of a swarm. Obtain an instance
- * from {@link Swarm#volumes()}.
+ * Lists, moves, archives and releases the named local volumes of all nodes of a swarm. Obtain an
+ * instance from {@link Swarm#volumes()}.
  *
  * <p>A volume outlives its tasks and its service, and also survives scaling to zero. A task runs on
  * the node that has its volumes, or it waits.
  *
  * <pre>{@code
- * swarm.volumes().accept("data", "w2"); // The files have been copied to w2.
+ * swarm.volumes().move("data", "w2"); // The tasks stop, and start on w2 with their files.
  * swarm.volumes().release("cache"); // The next task starts with an empty volume.
  * }</pre>
  *
@@ -129,6 +131,110 @@ public interface SwarmVolumes {
    * @since 0.10.0
    */
   default CompletionStage<Void> acceptAsync(String volume, String node) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
+
+  /**
+   * Moves a volume to another node with its tasks. The swarm stops the tasks, copies and verifies
+   * the files, and then starts the tasks on that node. The other volumes of those tasks move too.
+   * The former copies stay listed until you {@linkplain #delete delete} them.
+   *
+   * <p>The move continues without its caller. If it fails, the volume stays where it was, and its
+   * tasks start there again. This method does nothing if the node has the volume already.
+   *
+   * @param volume the id, name, {@code name@node} or unique id prefix of the volume
+   * @param node the id or host name of the node to move the volume to
+   * @throws io.swarm4j.model.NotFoundException if there is no such volume or node
+   * @throws io.swarm4j.model.ConflictException if the tasks cannot run on that node, the node has
+   *     another volume of that name, a container outside the swarm uses the volume, or the files
+   *     cannot be copied
+   * @throws io.swarm4j.model.UnavailableException if a node or the leader is lost
+   * @throws io.swarm4j.model.PermissionDeniedException if this is the view of a tenant, or the
+   *     access policy does not allow the call
+   * @since 0.13.0
+   */
+  default void move(String volume, String node) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
+
+  /**
+   * Moves a volume asynchronously. See {@link #move} for the details and the possible failures.
+   *
+   * @param volume the id, name, {@code name@node} or unique id prefix of the volume
+   * @param node the id or host name of the node to move the volume to
+   * @param progress receives the number of bytes that have been copied, about once a second
+   * @return a stage that completes when the volume is on that node
+   * @since 0.13.0
+   */
+  default CompletionStage<Void> moveAsync(String volume, String node, LongConsumer progress) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
+
+  /**
+   * Reads the files of a volume as a tar archive, with their owners, modes, times and links. A task
+   * that would write to the volume waits until the archive has been read.
+   *
+   * @param volume the id, name, {@code name@node} or unique id prefix of the volume
+   * @return the archive, which the caller must close. Reading it throws an {@link
+   *     java.io.IOException} if the transfer breaks, or if the caller reads nothing for a minute
+   * @throws io.swarm4j.model.NotFoundException if there is no such volume
+   * @throws io.swarm4j.model.ConflictException if a task or another container can write to the
+   *     volume
+   * @throws io.swarm4j.model.UnavailableException if the volume's node is unreachable
+   * @throws io.swarm4j.model.PermissionDeniedException if the access policy does not allow the call
+   * @since 0.13.0
+   */
+  default InputStream archive(String volume) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
+
+  /**
+   * Reads a volume as {@link #archive} does, and pauses the tasks that write to it meanwhile. The
+   * archive shows the files of one instant, as after a crash. The tasks resume when the archive has
+   * been read or closed, or when the transfer breaks. Their health checks do not count meanwhile.
+   *
+   * @param volume the id, name, {@code name@node} or unique id prefix of the volume
+   * @return the archive, which the caller must close
+   * @since 0.13.0
+   */
+  default InputStream archivePausingWriters(String volume) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
+
+  /**
+   * Replaces the files of a volume with those of a tar archive, or creates a missing volume from
+   * it. The former files stay in use unless the whole archive has been unpacked and verified. From
+   * then on, the swarm completes the restore even after a crash, and the volume's tasks wait for
+   * that.
+   *
+   * @param volume the name, {@code name@node} or id of the volume. If the swarm has no record of
+   *     it, a service must mount it, and the swarm chooses the node
+   * @param tar the archive, which may be compressed with gzip. This method does not close it
+   * @throws io.swarm4j.model.NotFoundException if there is no such volume
+   * @throws io.swarm4j.model.ConflictException if a task uses the volume, the archive is damaged,
+   *     or the files cannot be written
+   * @throws io.swarm4j.model.UnavailableException if the volume's node or the leader is lost
+   * @throws io.swarm4j.model.PermissionDeniedException if the access policy does not allow the call
+   * @throws java.io.UncheckedIOException if the archive cannot be read
+   * @since 0.13.0
+   */
+  default void restore(String volume, InputStream tar) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
+
+  /**
+   * Restores a volume onto a given node, as {@link #restore(String, InputStream)} does. If the
+   * volume's node is down or removed, or has lost the volume, the given node becomes its home.
+   *
+   * @param volume the name, {@code name@node} or id of the volume
+   * @param node the id or host name of the node that gets the files
+   * @param tar the archive, which may be compressed with gzip. This method does not close it
+   * @throws io.swarm4j.model.ConflictException if another node still has the volume, the tasks
+   *     cannot run on the given node, or that node has another volume of that name
+   * @throws io.swarm4j.model.PermissionDeniedException if this is the view of a tenant
+   * @since 0.13.0
+   */
+  default void restore(String volume, String node, InputStream tar) {
     throw new UnsupportedOperationException("not implemented by " + getClass().getName());
   }
 

@@ -9,6 +9,8 @@ import io.swarm4j.scheduler.Explanation;
 import io.swarm4j.store.View;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
+import java.io.InputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -226,5 +228,71 @@ public interface Tasks {
    */
   default CompletionStage<UsageReport> usageAsync(String task) {
     throw new UnsupportedOperationException("usageAsync");
+  }
+
+  /**
+   * Reads a file or a folder of a task on any node as a tar archive, as {@code docker cp} does. The
+   * image needs no shell and no {@code tar}. See {@code docs/files.md} in the manual.
+   *
+   * @param task the id, name or unique id prefix of the task
+   * @param path the absolute path in the task. The first entry is named after its last segment, and
+   *     a path that ends with {@code /.} yields only the contents of a folder
+   * @return the archive, which the caller must close. Reading it throws an {@link
+   *     java.io.IOException} if the transfer breaks, or if the caller reads nothing for a minute
+   * @throws io.swarm4j.model.NotFoundException if there is no such task or path
+   * @throws io.swarm4j.model.ConflictException if the task has no files of its own, as Java code
+   *     has
+   * @throws io.swarm4j.model.UnavailableException if the node is unreachable
+   * @throws io.swarm4j.model.PermissionDeniedException if the access policy does not allow the call
+   * @since 0.13.0
+   */
+  default InputStream archive(String task, String path) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
+
+  /**
+   * Unpacks a tar archive into a folder of a task on any node, and replaces files of the same
+   * names. The files get the owners, modes and times that the archive names. After a failure, the
+   * files that came before the failure remain. See {@link #archive} for the other possible
+   * failures.
+   *
+   * @param task the id, name or unique id prefix of the task
+   * @param folder the absolute path of an existing folder in the task
+   * @param tar the archive, which may be compressed with gzip. This method does not close it
+   * @throws io.swarm4j.model.ConflictException if the archive is damaged, an entry would leave the
+   *     folder, or the files cannot be written
+   * @throws java.io.UncheckedIOException if the archive cannot be read
+   * @since 0.13.0
+   */
+  default void extract(String task, String folder, InputStream tar) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
+
+  /**
+   * Copies one regular file from a task to this machine. An existing file is replaced only by a
+   * complete copy. See {@link #archive} for the possible failures.
+   *
+   * @param task the id, name or unique id prefix of the task
+   * @param path the absolute path of the file in the task, or of a link to it
+   * @param file the file to write
+   * @throws java.io.UncheckedIOException if the transfer breaks or the file cannot be written
+   * @since 0.13.0
+   */
+  default void copyFrom(String task, String path, Path file) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
+
+  /**
+   * Copies one file of this machine into a task, and creates missing folders. In a container, the
+   * copy belongs to root and has the mode of the original. See {@link #extract} for the possible
+   * failures.
+   *
+   * @param task the id, name or unique id prefix of the task
+   * @param file the file to read
+   * @param path the absolute path of the copy in the task
+   * @since 0.13.0
+   */
+  default void copyTo(String task, Path file, String path) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
   }
 }

@@ -16,6 +16,7 @@ final class Modules {
           "orchestrator",
           "dispatcher",
           "agent",
+          "archive",
           "assembly",
           "write",
           "formation",

@@ -2,13 +2,15 @@ package io.swarm4j.docker.internal.container;
 
 import com.github.dockerjava.api.exception.DockerException;
 import io.swarm4j.agent.TaskContext.TaskFile;
+import io.swarm4j.archive.internal.TarEntry;
+import io.swarm4j.archive.internal.TarWriter;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
-import io.swarm4j.docker.internal.client.TarWriter;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.time.RealTime;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -59,14 +61,15 @@ public final class FileArchives {
   private static byte[] archive(Map<String, TaskFile> files, String folder) {
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     TarWriter tar = new TarWriter(archive);
-    long now = new RealTime().now().getEpochSecond();
+    Instant now = Instant.ofEpochSecond(new RealTime().now().getEpochSecond());
     try {
       for (Map.Entry<String, TaskFile> file : files.entrySet()) {
         FileTarget target = file.getValue().target();
         String path = file.getKey().substring(folder.length()).replaceFirst("^/", "");
-        tar.addFile(
-            new TarWriter.Entry(
-                path, target.mode(), number(target.uid()), number(target.gid()), now),
+        tar.add(
+            TarEntry.of(path, TarEntry.Kind.FILE, target.mode(), now)
+                .withUid(number(target.uid()))
+                .withGid(number(target.gid())),
             file.getValue().content().bytes());
       }
       tar.finish();

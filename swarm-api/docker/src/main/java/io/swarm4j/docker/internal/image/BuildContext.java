@@ -2,7 +2,8 @@ package io.swarm4j.docker.internal.image;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.swarm4j.docker.internal.client.TarWriter;
+import io.swarm4j.archive.internal.TarEntry;
+import io.swarm4j.archive.internal.TarWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,6 +12,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -133,14 +135,14 @@ final class BuildContext {
       TarWriter tar = new TarWriter(out);
       addChildren(folder, "", tar);
       // The engine deletes an ignored Dockerfile from the context, so COPY does not see the copy.
-      tar.addFile(generated(DOCKERFILE), dockerfile.getBytes(UTF_8));
-      tar.addFile(generated(IGNORE_FILE), (DOCKERFILE + "\n" + IGNORE_FILE).getBytes(UTF_8));
+      tar.add(generated(DOCKERFILE), dockerfile.getBytes(UTF_8));
+      tar.add(generated(IGNORE_FILE), (DOCKERFILE + "\n" + IGNORE_FILE).getBytes(UTF_8));
       tar.finish();
     }
   }
 
-  private static TarWriter.Entry generated(String name) {
-    return new TarWriter.Entry(name, 0644, 0, 0, 0);
+  private static TarEntry generated(String name) {
+    return TarEntry.of(name, TarEntry.Kind.FILE, 0644, Instant.EPOCH);
   }
 
   private void addChildren(Path parent, String prefix, TarWriter tar) throws IOException {
@@ -165,15 +167,21 @@ final class BuildContext {
   private static void addEntry(Path file, String path, TarWriter tar) throws IOException {
     BasicFileAttributes kind =
         Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-    long modified = kind.lastModifiedTime().toInstant().getEpochSecond();
+    Instant modified = Instant.ofEpochSecond(kind.lastModifiedTime().toInstant().getEpochSecond());
     if (kind.isSymbolicLink()) {
-      tar.addLink(
-          new TarWriter.Entry(path, 0644, 0, 0, modified), Files.readSymbolicLink(file).toString());
+      tar.add(
+          TarEntry.of(path, TarEntry.Kind.SYMBOLIC_LINK, 0644, modified)
+              .withLink(TarEntry.raw(Files.readSymbolicLink(file).toString())),
+          InputStream.nullInputStream());
     } else if (kind.isDirectory()) {
-      tar.addFolder(new TarWriter.Entry(path + "/", mode(file), 0, 0, modified));
+      tar.add(
+          TarEntry.of(path, TarEntry.Kind.FOLDER, mode(file), modified),
+          InputStream.nullInputStream());
     } else if (kind.isRegularFile()) {
       try (InputStream content = Files.newInputStream(file)) {
-        tar.addFile(new TarWriter.Entry(path, mode(file), 0, 0, modified), kind.size(), content);
+        tar.add(
+            TarEntry.of(path, TarEntry.Kind.FILE, mode(file), modified).withSize(kind.size()),
+            content);
       }
     }
   }
