@@ -7,8 +7,11 @@ import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.NodeSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.TransferPlans;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
@@ -157,9 +160,33 @@ public interface Nodes {
     return updateAsync(node, drained(within));
   }
 
+  /**
+   * Drains a node as {@link #drain} does, and also {@linkplain SwarmVolumes#move moves} its volumes
+   * to other nodes, one at a time. {@link #awaitDrained} then waits for the volumes too. The
+   * request is stored in the node's label {@code swarm4j.drain.volumes=move}, which {@link #drain}
+   * removes.
+   *
+   * @param node the id, host name or unique id prefix of the node
+   * @param within the time after which the remaining tasks are stopped. Volumes keep moving after
+   *     it
+   * @return the updated node
+   * @throws io.swarm4j.model.NotFoundException if there is no such node
+   * @since 0.13.0
+   */
+  default Node drainWithVolumes(String node, Duration within) {
+    return update(node, drained(within, true));
+  }
+
   private static UnaryOperator<NodeSpec> drained(Duration within) {
-    return spec ->
-        spec.withLabels(Drain.addedTo(spec.labels(), within)).withAvailability(Availability.DRAIN);
+    return drained(within, false);
+  }
+
+  private static UnaryOperator<NodeSpec> drained(Duration within, boolean withVolumes) {
+    return spec -> {
+      Map<String, String> labels = new LinkedHashMap<>(Drain.addedTo(spec.labels(), within));
+      labels.compute(TransferPlans.DRAIN_LABEL, (_, _) -> withVolumes ? "move" : null);
+      return spec.withLabels(labels).withAvailability(Availability.DRAIN);
+    };
   }
 
   /**

@@ -20,7 +20,8 @@ import java.util.function.LongConsumer;
  * }</pre>
  *
  * <p>Methods identify a volume by its id, its name or a unique prefix of its id. If several nodes
- * have a volume with the same name, append the node, as in {@code data@w1}.
+ * have a volume with the same name, append the node, as in {@code data@w1}. To move, archive or
+ * restore a volume of a tenant, the operator can prepend the scope, as in {@code acme/data}.
  *
  * <p>Implementations are thread-safe. See {@code docs/volumes.md} in the manual.
  *

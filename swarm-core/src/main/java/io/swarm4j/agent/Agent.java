@@ -82,6 +82,7 @@ public final class Agent implements AutoCloseable {
   private final Loop loop;
   private final NameResolver names;
   private final NodeMeter meter;
+  private final NodeTransfers transfers;
   private final OwnStreams ownStreams;
   private final Fencing fencing;
   private final ManagerConnection connection;
@@ -138,7 +139,8 @@ public final class Agent implements AutoCloseable {
     this.fencing = new Fencing(node, loop);
     this.names = names;
     this.meter = new NodeMeter(loop, this::container);
-    this.ownStreams = new OwnStreams(loop, this::container, meter);
+    this.transfers = new NodeTransfers(this, loop, runs.values());
+    this.ownStreams = new OwnStreams(loop, this::container, meter, transfers);
     this.connection =
         new ManagerConnection(
             node, runtime, loop, chance, managers, fencing, new SessionListener());
@@ -259,6 +261,10 @@ public final class Agent implements AutoCloseable {
 
   NameResolver names() {
     return names;
+  }
+
+  NodeTransfers transfers() {
+    return transfers;
   }
 
   VolumeInventory volumes() {
@@ -411,7 +417,7 @@ public final class Agent implements AutoCloseable {
     @Override
     public void opened(long session, Managers.Link link) {
       expelled = false;
-      streams = new TaskStreams(loop, session, Agent.this::container, meter, link::send);
+      streams = new TaskStreams(loop, session, Agent.this::container, meter, transfers, link::send);
       for (TaskRun run : runs.values()) {
         // Reports a task only if the leader has assigned it to this agent and the agent is still
         // monitoring it. For any other task, the leader's status is more accurate than the agent's.

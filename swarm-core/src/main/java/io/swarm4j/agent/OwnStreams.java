@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,9 +32,13 @@ final class OwnStreams implements NodeStreams {
   private final Map<Long, Consumer<FromTask>> receivers = new HashMap<>(); // Confined to the loop.
   private final AtomicLong last = new AtomicLong();
 
-  OwnStreams(Loop loop, Function<TaskId, @Nullable Container> containers, NodeMeter meter) {
+  OwnStreams(
+      Loop loop,
+      Function<TaskId, @Nullable Container> containers,
+      NodeMeter meter,
+      NodeTransfers transfers) {
     this.loop = loop;
-    this.streams = new TaskStreams(loop, NO_SESSION, containers, meter, this::handle);
+    this.streams = new TaskStreams(loop, NO_SESSION, containers, meter, transfers, this::handle);
   }
 
   @Override

@@ -100,7 +100,7 @@ final class Readiness implements HealthChecks.Listener {
     }
   }
 
-  private void followPause(Container container, boolean now) {
+  void followPause(Container container, boolean now) {
     if (closed || paused == now) {
       return;
     }

@@ -5,6 +5,7 @@ import io.swarm4j.agent.internal.EndFacts;
 import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.agent.internal.OwnEnd;
 import io.swarm4j.agent.internal.TaskLease;
+import io.swarm4j.agent.internal.TaskStorage;
 import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.agent.internal.VolumeUser;
 import io.swarm4j.agent.protocol.Assignment;
@@ -400,7 +401,11 @@ final class TaskRun {
   }
 
   private void startIfAdmitted() {
-    if (!agent.admit(this)) {
+    String transferred = agent.transfers().awaitedBy(this);
+    if (transferred != null) {
+      report(status.because(null, "waiting for the transfer of volume " + transferred));
+      return;
+    } else if (!agent.admit(this)) {
       return;
     }
     Container present = Objects.requireNonNull(container);
@@ -483,6 +488,7 @@ final class TaskRun {
     if (container == null || (cause.reported() && !isLive())) {
       return CompletableFuture.completedFuture(null);
     }
+    agent.transfers().beforeStop(this);
     boolean first = !stopping;
     stopping = true;
     if (volumes != null) {
@@ -734,6 +740,29 @@ final class TaskRun {
         && assignment.service().task().container().mounts().stream().anyMatch(Mount::isLocalData);
   }
 
+  /** Checks whether the task's container has a named volume, or can write to it. */
+  boolean mounts(Volumes.Held volume, boolean forWriting) {
+    if (assignment == null
+        || !(container instanceof VolumeUser || container instanceof TaskStorage)
+        || !Objects.equals(assignment.scope(), volume.scope())) {
+      return false;
+    }
+    Boolean writes;
+    try {
+      writes = new TaskTemplates(agent, assignment).localVolumes().get(volume.name());
+    } catch (InvalidSpecException outdated) {
+      return true; // The task may have started with any name.
+    }
+    return writes != null ? writes || !forWriting : volumes != null && volumes.keeps(volume.name());
+  }
+
+  /**
+   * Suspends the health checks while the agent has paused the task's container, or resumes them.
+   */
+  void setPaused(boolean paused) {
+    readiness.followPause(Objects.requireNonNull(container), paused);
+  }
+
   boolean writesToFolder() {
     return assignment != null
         && assignment.service().task().container().mounts().stream()
@@ -766,6 +795,7 @@ final class TaskRun {
 
   /** Stops monitoring and reporting the task, without stopping its container. */
   void abandon() {
+    agent.transfers().beforeStop(this);
     abandoned = true;
     if (volumes != null) {
       volumes.check();

@@ -1,5 +1,6 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.agent.internal.FileRequest;
 import io.swarm4j.agent.internal.UsageRequest;
 import io.swarm4j.agent.protocol.FromTask;
 import io.swarm4j.agent.protocol.FromTask.Cause;
@@ -29,6 +30,7 @@ final class TaskStreams {
   private final long session;
   private final Function<TaskId, @Nullable Container> containers;
   private final NodeMeter meter;
+  private final NodeTransfers transfers;
   private final Consumer<ToManager.StreamPart> out;
   private final Map<Long, OpenStream> open = new LinkedHashMap<>();
 
@@ -42,8 +44,10 @@ final class TaskStreams {
       long session,
       Function<TaskId, @Nullable Container> containers,
       NodeMeter meter,
+      NodeTransfers transfers,
       Consumer<ToManager.StreamPart> out) {
     this.meter = meter;
+    this.transfers = transfers;
     this.loop = loop;
     this.session = session;
     this.containers = containers;
@@ -74,6 +78,9 @@ final class TaskStreams {
     TaskRequest request = begin.request();
     if (request instanceof TaskRequest.Meter usage) {
       meter(id, usage.request());
+      return;
+    } else if (request instanceof TaskRequest.Transfer(FileRequest files)) {
+      open.put(id, transfers.open(files, begin.credit(), part -> send(id, part)));
       return;
     }
     Container container = containers.apply(request.task());
@@ -178,9 +185,9 @@ final class TaskStreams {
 
     /**
      * Starts what the manager has requested on the task's container, such as reading its logs or
-     * running a command. This method is called once.
+     * running a command. This method is called once, unless the stream carries a transfer.
      */
-    void start(Container container);
+    default void start(Container container) {}
 
     /** Handles a message from the manager, such as input or more flow-control credit for output. */
     void handle(ToTask part);

@@ -12,12 +12,12 @@ import io.swarm4j.model.Template;
 import io.swarm4j.model.Template.Call;
 import io.swarm4j.model.internal.JobVariables;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,8 +57,7 @@ final class TaskTemplates implements Template.Values {
         text(
             "task.container.hostname",
             Objects.requireNonNullElse(container.hostname(), assignment.name()));
-    List<Mount> mounts = new ArrayList<>();
-    container.mounts().forEach(mount -> mounts.add(mount(mount)));
+    List<Mount> mounts = container.mounts().stream().map(this::mount).toList();
     ServiceSpec filled =
         env.equals(container.env()) && mounts.equals(container.mounts())
             ? service
@@ -112,6 +111,17 @@ final class TaskTemplates implements Template.Values {
     Template template =
         file.kind() == TaskFile.Kind.SECRET ? Template.ofSecret(text) : Template.of(text);
     return file.filledIn(Payload.of(template.expand(name, this, budget)));
+  }
+
+  /** Returns the names of the task's local volumes, each with whether the task can write to it. */
+  Map<String, Boolean> localVolumes() {
+    return container().mounts().stream()
+        .filter(Mount::isLocalData)
+        .collect(
+            Collectors.toMap(
+                mount -> text("task.container.mounts", Objects.requireNonNull(mount.source())),
+                mount -> !mount.readOnly(),
+                Boolean::logicalOr));
   }
 
   private Mount mount(Mount mount) {

@@ -80,6 +80,13 @@ final class VolumeGate {
     return use == null || use.data().isEmpty() ? null : Encoded.of(DataUse.class, use);
   }
 
+  /** Checks whether the task's slot keeps one of its image's volumes under a name. */
+  boolean keeps(String volume) {
+    return use != null
+        && use.data().stream()
+            .anyMatch(data -> data.kind() == DataUse.Kind.KEPT && data.source().equals(volume));
+  }
+
   /** Runs {@code prepare} once the container may create its volumes. */
   void beforePreparation(Container container, Runnable prepare) {
     if (container instanceof VolumeUser user) {

@@ -174,6 +174,7 @@ final class VolumeInventory {
         asked.stream().map(probe -> new VolumeReport.Answer(probe, holds(probe.volume()))).toList();
     latest =
         volumes.stream()
+            .filter(volume -> !EngineVolumeNames.isStaged(volume.name()))
             .distinct()
             .sorted(
                 Comparator.comparing((Volumes.Held volume) -> volume.scope() == null)

@@ -1,5 +1,6 @@
 package io.swarm4j.dispatcher;
 
+import io.swarm4j.agent.internal.FileRequest;
 import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.agent.internal.UsageRequest;
 import io.swarm4j.agent.protocol.FromTask;
@@ -64,6 +65,7 @@ public final class Dispatcher implements Reconciler {
   private final StreamSwitch streams = new StreamSwitch();
   private final Sessions sessions = new Sessions(streams);
   private final TaskConnections connections;
+  private final VolumeMover mover;
   private final UsageLedger ledger = new UsageLedger();
   private final NodeLiveness liveness;
   private final Leases leases;
@@ -90,6 +92,7 @@ public final class Dispatcher implements Reconciler {
     this.store = store;
     this.loop = loop;
     this.connections = new TaskConnections(store, loop, streams);
+    this.mover = new VolumeMover(store, loop, streams);
     this.clocks = new ClockVotes(store, loop);
     this.liveness = new NodeLiveness(store, loop, sessions, managers);
     this.leases = new Leases(store, loop, sessions, liveness::leaseExpired);
@@ -135,6 +138,8 @@ public final class Dispatcher implements Reconciler {
           && meter.request() instanceof UsageRequest.Sum query) {
         loop.execute(() -> sum(query, receiver));
         return part -> {};
+      } else if (request instanceof TaskRequest.Transfer(FileRequest.Stage stage)) {
+        return mover.stage(node, stage, receiver);
       }
       return streams.open(node, request, credit, receiver);
     };
@@ -385,6 +390,7 @@ public final class Dispatcher implements Reconciler {
     LanClaims.releaseRemovedNodes(tx);
     leases.begin(newControl, controlLoop, fencing(newControl, tx), tx);
     liveness.begin(newControl, Objects.requireNonNull(controlLoop), tx);
+    mover.begin(newControl, tx);
   }
 
   /** Returns the manager's fencing, or one that waits for a leader with a fence command. */
@@ -416,12 +422,14 @@ public final class Dispatcher implements Reconciler {
     liveness.markUnknown(tx);
 
     ledger.reconcile(changes, tx);
+    mover.reconcile(changes, tx);
   }
 
   @Override
   public void end() {
     control = null;
     ledger.end();
+    mover.end();
     sessions.refuseAll(
         "the manager no longer leads the swarm",
         new ToNode.Refused("this manager no longer leads the swarm"));

@@ -1,5 +1,6 @@
 package io.swarm4j.event;
 
+import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.RecordText;
 import java.time.Instant;
@@ -71,7 +72,36 @@ public sealed interface AuditEvent {
       implements AuditEvent {}
 
   /**
-   * An exec command or an attach connection has finished.
+   * A user began to read or write the files of a task, or to archive, restore or move a volume. A
+   * transfer that succeeds ends with the exit code 0.
+   *
+   * @param task the task, or for a volume the first task that the access policy was asked about
+   * @param taskName the name of that task, with its scope
+   * @param session the number that links this event to the {@link InteractionEnded} event of the
+   *     same transfer
+   * @param action the kind of access, such as {@code read files} or {@code move volume}
+   * @param subject the path, or the volume with its scope and node, such as {@code acme/data@h1}. A
+   *     move names its target
+   * @since 0.13.0
+   */
+  @SinceLevel(value = 13, instead = "asCommand")
+  record TransferStarted(
+      Instant at,
+      String actor,
+      TaskId task,
+      String taskName,
+      long session,
+      String action,
+      String subject)
+      implements AuditEvent {
+    /** Returns this event in a form that the previous release can read. */
+    ExecStarted asCommand() {
+      return new ExecStarted(at, actor, task, taskName, session, List.of(action, subject), false);
+    }
+  }
+
+  /**
+   * An exec command, an attach connection or a transfer has finished.
    *
    * @param session the session number of the event that recorded the start
    * @param exitCode the exit code, or null if the command never ran or the connection was lost

@@ -16,6 +16,7 @@ import java.util.Map;
 public record Drain(Instant since, Instant until, int tasks) {
   private static final String PREFIX = "swarm4j.drain.";
   private static final String TIMEOUT = "timeout";
+  private static final String VOLUMES = "volumes";
   private static final Duration MAX_DURATION = Duration.ofDays(10_000);
 
   /** The default time for which tasks may stay on a draining node, which is ten minutes. */
@@ -36,6 +37,7 @@ public record Drain(Instant since, Instant until, int tasks) {
     }
     LabelReader reader = new LabelReader("NodeSpec", PREFIX, labels);
     Duration timeout = reader.time(TIMEOUT, USUAL_TIMEOUT);
+    reader.choice(VOLUMES, Volumes.class, Volumes.STAY);
     reader.end();
     return timeout;
   }
@@ -62,5 +64,11 @@ public record Drain(Instant since, Instant until, int tasks) {
         PREFIX + TIMEOUT,
         timeout.toSeconds() > 0 ? timeout.toSeconds() + "s" : timeout.toMillis() + "ms");
     return all;
+  }
+
+  /** The values of the label {@code swarm4j.drain.volumes}. */
+  private enum Volumes {
+    STAY,
+    MOVE
   }
 }

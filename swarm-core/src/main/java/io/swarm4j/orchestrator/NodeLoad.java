@@ -54,6 +54,12 @@ public final class NodeLoad {
     return task.holdsNode() && !task.state().isBefore(TaskState.ASSIGNED) && !task.waitsForRoom();
   }
 
+  /** Adds tasks that would arrive from another node, and returns this load. */
+  public NodeLoad with(State state, List<Task> arriving) {
+    arriving.forEach(task -> add(task, state.specOf(task)));
+    return this;
+  }
+
   private void add(Task task, ServiceSpec spec) {
     Resources reserved = spec.task().resources().reserved();
     cpus += reserved.nanoCpus();

@@ -321,6 +321,27 @@ public final class RestartSupervisor implements Reconciler {
   }
 
   /**
+   * Stops the tasks of a slot that share a node with the given one, and gives the slot a new task
+   * without a delay. The restart policy of a service does not apply, but that of a job does.
+   */
+  void interrupt(Transaction tx, TaskId id, Reason cause) {
+    Task task = tx.task(id);
+    Service present = task == null ? null : tx.service(task.serviceId());
+    if (task == null || present == null || present.isRemoved() || !task.isDesiredAlive()) {
+      return;
+    } else if (present.spec().mode().isJob()) {
+      restart(tx, present, task, cause, "");
+      return;
+    }
+    tx.tasksIn(present.id(), task.slot()).stream()
+        .filter(other -> other.nodeId() == null || other.nodeId().equals(task.nodeId()))
+        .forEach(other -> TaskWrites.shutDown(tx, other, cause, ""));
+    if (tx.tasksIn(present.id(), task.slot()).stream().noneMatch(Task::isDesiredAlive)) {
+      fill(tx, ServiceWrites.forSuccessorOf(tx, present, task), task.slot());
+    }
+  }
+
+  /**
    * Handles a task that terminated on its own while it was being moved to another node. The
    * replacement tasks for the move already exist. They are kept if the restart policy allows
    * another task, and are removed otherwise.

@@ -1,5 +1,6 @@
 package io.swarm4j.orchestrator;
 
+import io.swarm4j.model.Internal;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.NodeId;
@@ -12,12 +13,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the scheduler of a control loop. */
-final class Scheduling {
+@Internal
+public final class Scheduling {
   static final Placements UNREGISTERED = new ConstraintsOnly();
 
   private Scheduling() {}
 
-  static Placements of(Control control) {
+  public static Placements of(Control control) {
     Placements scheduler =
         control instanceof Placements.Registry registry ? registry.registered() : null;
     return scheduler == null ? UNREGISTERED : scheduler;

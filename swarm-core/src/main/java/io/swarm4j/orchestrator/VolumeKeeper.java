@@ -28,6 +28,9 @@ import io.swarm4j.volume.internal.UnrecordedVolumes;
 import io.swarm4j.volume.internal.VolumeClaims;
 import io.swarm4j.volume.internal.VolumeCopies;
 import io.swarm4j.volume.internal.VolumeMarks;
+import io.swarm4j.volume.internal.VolumeTransfer;
+import io.swarm4j.volume.internal.VolumeTransfers;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -88,6 +91,10 @@ final class VolumeKeeper implements Reconciler {
       }
     }
     servers.begin(tx);
+    // The scheduler and the restart supervisor may not be asked before all reconcilers have begun.
+    if (!VolumeTransfers.all(tx).isEmpty()) {
+      control.after(Duration.ZERO, this::clear);
+    }
   }
 
   @Override
@@ -104,6 +111,8 @@ final class VolumeKeeper implements Reconciler {
         serviceChanged(tx, (Service) change.before(), service, change.after() == null);
       } else if (change.latest() instanceof Node node) {
         nodeChanged(tx, (Node) change.before(), node, change.after() == null);
+      } else if (VolumeTransfers.in(change.after()) != null) {
+        clear(tx);
       } else if (change.after() == null && change.before() instanceof Scope scope) {
         VolumeMarks.scopeRemoved(tx, scope.name());
       } else if (changesPolicy(change)) {
@@ -126,6 +135,19 @@ final class VolumeKeeper implements Reconciler {
       control.again();
     }
     servers.reconcile(changes, tx);
+  }
+
+  /** Replaces the tasks that are in the way of transfers. Their successors wait for the end. */
+  private void clear(Transaction tx) {
+    for (VolumeTransfer transfer : VolumeTransfers.all(tx)) {
+      if (!transfer.holdsTasks()) {
+        continue;
+      }
+      Reason cause = new Reason.Stopped(transfer.describe(tx));
+      VolumeTransfers.tasks(tx, transfer).stream()
+          .filter(task -> task.isDesiredAlive() && !task.state().isBefore(TaskState.ASSIGNED))
+          .forEach(task -> restarts.interrupt(tx, task.id(), cause));
+    }
   }
 
   private static boolean changesPolicy(Change change) {

@@ -17,8 +17,10 @@ import io.swarm4j.agent.Volumes;
 import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.EngineVolumeNames;
 import io.swarm4j.agent.internal.TaskLease;
+import io.swarm4j.agent.internal.TaskStorage;
 import io.swarm4j.agent.internal.VolumeUser;
 import io.swarm4j.agent.internal.VolumeUser.Location;
+import io.swarm4j.archive.internal.Archive;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
@@ -42,6 +44,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * only on the runtime's loop. A large simulation has very many tasks, so futures are created lazily
  * or shared, at the cost of many nullable fields.
  */
-class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser {
+class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser, TaskStorage {
   private static final int KILLED = 137;
   private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
@@ -74,6 +77,7 @@ class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser {
   private Timer guard = Timer.NONE;
   private @Nullable TaskLease lease;
   private boolean unhealthy;
+  private boolean paused;
   private final long memoryBytes;
   private double cores;
   private long cpuNanos;
@@ -415,6 +419,7 @@ class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser {
         start != null
             && exit == null
             && !unhealthy
+            && !paused
             && !(probe instanceof Probe.Tcp tcp && awaitedPorts().contains(tcp.port()))
             && (good == null || runtime.loop().now().isBefore(start.plus(good)));
     return CompletableFuture.completedFuture(
@@ -523,5 +528,36 @@ class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser {
                     spec.command(), spec.args(), List.of(ImageNames.repository(spec.image()))),
                 behaviour.volumes(),
                 SimulatedContainer::isShared));
+  }
+
+  @Override
+  public @Nullable Executor threads() {
+    return null;
+  }
+
+  @Override
+  public Archive read(String path) throws IOException {
+    throw new IOException("a simulated task has no files");
+  }
+
+  @Override
+  public void unpack(String folder, Archive files) throws IOException {
+    throw new IOException("a simulated task has no files");
+  }
+
+  @Override
+  public CompletionStage<?> pause() {
+    paused = true;
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public CompletionStage<?> resume() {
+    paused = false;
+    return CompletableFuture.completedFuture(null);
+  }
+
+  boolean isPaused() {
+    return paused;
   }
 }

@@ -4,8 +4,10 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.Volumes.Held;
 import io.swarm4j.agent.internal.ForwardingRuntime;
+import io.swarm4j.agent.internal.VolumeStorage;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.volume.internal.SharedStorage;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +25,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedDisk {
   final Map<Held, Set<Integer>> volumes = new LinkedHashMap<>();
+
+  /** The labels of the volumes that a transfer has created, by the identity of their rows. */
+  final IdentityHashMap<Set<Integer>, Map<String, String>> labels = new IdentityHashMap<>();
+
+  /** Decides whether a transfer can write its next file. */
+  BooleanSupplier hasRoom = () -> true;
 
   /** Creates the volumes of a task that do not exist yet, as an engine does. */
   void provide(TaskContext task) {
@@ -50,6 +59,11 @@ final class SimulatedDisk {
       @Override
       public CompletionStage<List<Held>> heldVolumes() {
         return CompletableFuture.completedFuture(List.copyOf(volumes.keySet()));
+      }
+
+      @Override
+      public List<VolumeStorage> storages(String image, boolean ofProject) {
+        return List.of(new SimulatedStorage(SimulatedDisk.this));
       }
 
       @Override

@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Decides who may run commands in a task or attach to it. The policy is consulted for every
- * attempt, on the caller's thread.
+ * Decides who may run commands in a task, attach to it, or reach its files and volumes. The policy
+ * is consulted for every attempt, on the caller's thread.
  */
 @FunctionalInterface
 public interface AccessPolicy {
@@ -23,14 +23,18 @@ public interface AccessPolicy {
   Optional<String> refusal(Access access);
 
   /**
-   * An attempt to run a command in a task or to attach to it.
+   * An attempt to access a task.
+   *
+   * <p>An attempt to access a volume counts as one for each service that uses the volume, with that
+   * service's latest task. A placeholder stands for a task or a service that does not exist.
    *
    * @param actor the name of the user, or an empty string for the application that embeds the swarm
    * @param action the requested kind of access
    * @param task the task to be accessed
    * @param taskName the name of the task, such as {@code web.4}
    * @param service the spec that the task runs
-   * @param command the command to run, or an empty list unless the action is {@link Action#EXEC}
+   * @param command the command to run, the path in the task, or the name of the volume. The list is
+   *     empty for {@link Action#ATTACH}
    */
   record Access(
       String actor,
@@ -44,17 +48,21 @@ public interface AccessPolicy {
     }
   }
 
-  /**
-   * The kinds of access to a task, which are running a command in it and attaching to its standard
-   * streams.
-   */
+  /** The kinds of access to a task. */
   enum Action {
     EXEC,
-    ATTACH;
+    ATTACH,
+    READ_FILES,
+    WRITE_FILES,
+    ARCHIVE_VOLUME,
+    RESTORE_VOLUME,
+    MOVE_VOLUME;
 
-    /** Returns the name of this action in lower case, such as {@code exec}. */
+    /**
+     * Returns the name of this action in lower case, such as {@code exec} or {@code read files}.
+     */
     public String text() {
-      return name().toLowerCase(Locale.ROOT);
+      return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
   }
 }

@@ -5,13 +5,10 @@ import io.swarm4j.agent.LogSink;
 import io.swarm4j.agent.TerminalSize;
 import io.swarm4j.agent.internal.InterruptibleCommand;
 import io.swarm4j.agent.protocol.FromTask;
-import io.swarm4j.agent.protocol.FromTask.Cause;
 import io.swarm4j.agent.protocol.FromTask.Outcome;
 import io.swarm4j.agent.protocol.FromTask.Piece;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.agent.protocol.ToTask;
-import io.swarm4j.model.ConflictException;
-import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
@@ -168,18 +165,10 @@ final class RemoteInteraction implements InterruptibleCommand, Consumer<FromTask
     if (outcome instanceof Outcome.Exited exited) {
       exit.complete(exited.code());
     } else if (outcome instanceof Outcome.Failed failed) {
-      exit.completeExceptionally(exception(failed.cause(), failed.text()));
+      exit.completeExceptionally(failed.toException());
     } else {
       exit.complete(0);
     }
-  }
-
-  static SwarmException exception(Cause cause, String text) {
-    return switch (cause) {
-      case NODE_UNREACHABLE, TIMED_OUT -> new UnavailableException(text);
-      case NO_SUCH_TASK -> new NotFoundException(text);
-      case REFUSED -> new ConflictException(text);
-    };
   }
 
   private void pump() {

@@ -26,12 +26,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs commands in tasks, attaches to tasks, and stops or signals tasks on any node. Exec and
- * attach requests are checked against the {@link AccessPolicy} and recorded in the audit trail.
+ * attach requests, and transfers of files, are checked against the {@link AccessPolicy} and
+ * recorded in the audit trail.
  *
  * <p>This class is thread-safe, and none of its methods block.
  */
@@ -109,6 +111,31 @@ public final class TaskConsole {
         new Record(actor, task, name, session));
   }
 
+  /**
+   * Checks a transfer against the access policy, and records its start in the audit trail.
+   *
+   * @param accesses the attempts that the policy must all allow, of which there is at least one
+   * @param subject the path or the volume
+   * @return records the end of the transfer, given its failure or null
+   * @throws PermissionDeniedException if the access policy denies the request
+   */
+  public Consumer<@Nullable Throwable> admitTransfer(List<Access> accesses, String subject) {
+    accesses.forEach(this::authorise);
+    Access first = accesses.getFirst();
+    long session = lastSession.incrementAndGet();
+    audit.record(
+        new AuditEvent.TransferStarted(
+            clock.get(),
+            first.actor(),
+            first.task().id(),
+            first.taskName(),
+            session,
+            first.action().text(),
+            subject));
+    Record record = new Record(first.actor(), first.task(), first.taskName(), session);
+    return failure -> record.ended(failure == null ? 0 : null, failure);
+  }
+
   private void authorise(Access access) {
     Optional<String> refusal = policy.refusal(access);
     if (refusal.isPresent()) {
@@ -122,7 +149,11 @@ public final class TaskConsole {
               action,
               refusal.get()));
       throw new PermissionDeniedException(
-          action + " into " + access.taskName() + " is not allowed: " + refusal.get());
+          action
+              + (access.action().compareTo(Action.ATTACH) <= 0 ? " into " : " of ")
+              + access.taskName()
+              + " is not allowed: "
+              + refusal.get());
     }
   }
 
@@ -177,7 +208,7 @@ public final class TaskConsole {
         0,
         part -> {
           if (part instanceof End end && end.outcome() instanceof Outcome.Failed failed) {
-            done.completeExceptionally(RemoteInteraction.exception(failed.cause(), failed.text()));
+            done.completeExceptionally(failed.toException());
           } else if (part instanceof End) {
             done.complete(null);
           }

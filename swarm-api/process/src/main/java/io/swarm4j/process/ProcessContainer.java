@@ -25,8 +25,10 @@ import io.swarm4j.agent.internal.MountedShares;
 import io.swarm4j.agent.internal.Relays;
 import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.agent.internal.TaskLease;
+import io.swarm4j.agent.internal.TaskStorage;
 import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.agent.internal.VolumeUser;
+import io.swarm4j.archive.internal.Archive;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
@@ -59,6 +61,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -78,7 +81,8 @@ import org.slf4j.LoggerFactory;
  * a real container, the task shares the host's file system and network stack, so {@link
  * TaskLauncher} rewrites the paths and addresses in its command.
  */
-final class ProcessContainer extends SteppedContainer implements TaskLease.Guarded, VolumeUser {
+final class ProcessContainer extends SteppedContainer
+    implements TaskLease.Guarded, VolumeUser, TaskStorage {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessContainer.class);
   private static final long LAST_OUTPUT_SECONDS = 2;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
@@ -106,6 +110,9 @@ final class ProcessContainer extends SteppedContainer implements TaskLease.Guard
   private volatile @Nullable Process process;
   private volatile TaskExtension extension = TaskExtension.NONE;
   private volatile Consumer<Reason> progress = reason -> {};
+
+  /** The latest pause or resumption, which the agent requests on its loop. */
+  private CompletionStage<?> pausing = CompletableFuture.completedFuture(null);
 
   ProcessContainer(
       TaskContext context,
@@ -292,6 +299,37 @@ final class ProcessContainer extends SteppedContainer implements TaskLease.Guard
                 List.of(),
                 mount -> locate(Path.of(folderOf(mount))) == Location.SHARED))
         : CompletableFuture.completedFuture(DataUse.NONE);
+  }
+
+  @Override
+  public Executor threads() {
+    return work;
+  }
+
+  @Override
+  public Archive read(String path) throws IOException {
+    return ProcessFiles.of(folder, spec().mounts(), extension.folders()).read(path);
+  }
+
+  @Override
+  public void unpack(String target, Archive files) throws IOException {
+    ProcessFiles.of(folder, spec().mounts(), extension.folders()).unpack(target, files);
+  }
+
+  @Override
+  public CompletionStage<?> pause() {
+    return signalNext("STOP");
+  }
+
+  @Override
+  public CompletionStage<?> resume() {
+    return signalNext("CONT").exceptionally(_ -> null);
+  }
+
+  private CompletionStage<Void> signalNext(String name) {
+    CompletionStage<Void> sent = pausing.handle((_, _) -> name).thenCompose(this::signal);
+    pausing = sent;
+    return sent;
   }
 
   private String folderOf(Mount mount) {

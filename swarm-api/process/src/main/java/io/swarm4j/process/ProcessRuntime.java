@@ -11,6 +11,7 @@ import io.swarm4j.agent.TaskLog;
 import io.swarm4j.agent.Volumes;
 import io.swarm4j.agent.internal.LeaseGuard;
 import io.swarm4j.agent.internal.OperatingSystems;
+import io.swarm4j.agent.internal.VolumeStorage;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
@@ -19,6 +20,7 @@ import io.swarm4j.model.ResourceRequirements;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.process.internal.ProcessExtension;
 import io.swarm4j.process.internal.TaskExtension;
@@ -69,7 +71,7 @@ import org.slf4j.LoggerFactory;
  * <p>The runtime owns its data folder, an event loop, and worker threads for blocking calls. It is
  * thread-safe.
  */
-public final class ProcessRuntime implements Runtime {
+public final class ProcessRuntime implements Runtime, VolumeStorage.Provider {
   /**
    * The engine label of a node that shows how resource limits are enforced. Its value is {@code v1}
    * or {@code v2} for the version of control groups, or {@code none} if limits are not enforced.
@@ -171,7 +173,12 @@ public final class ProcessRuntime implements Runtime {
     TaskFolder folder = data.task(task.task().id(), task.scope());
     if (extension != null) {
       folder =
-          new TaskFolder(folder.disk(), folder.memory(), extension.volumes(task, folder.volumes()));
+          new TaskFolder(
+              folder.disk(),
+              folder.memory(),
+              extension.volumes(
+                  task.scope() == null && ComposeProject.includes(task.service()),
+                  folder.volumes()));
     }
     TaskLog log = new TaskLog(new RotatingLog(folder.log(), logFileBytes, logFiles), time, work);
     ProcessContainer container =
@@ -191,6 +198,16 @@ public final class ProcessRuntime implements Runtime {
                 callbacks.keySet(),
                 extension == null ? Set.of() : extension.commands(spec.image()))
             .faults();
+  }
+
+  @Override
+  public List<VolumeStorage> storages(String image, boolean ofProject) {
+    ProcessExtension present = extension;
+    return List.of(
+        present == null
+            ? new FolderStorage("process", work, data::volumes)
+            : new FolderStorage(
+                "program", work, scope -> present.volumes(ofProject, data.volumes(scope))));
   }
 
   @Override

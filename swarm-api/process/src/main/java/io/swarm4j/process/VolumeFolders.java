@@ -57,6 +57,7 @@ record VolumeFolders(Path root, BlockingWork work) implements Volumes {
     for (Volume each : read()) {
       if (each.name().equals(name)) {
         LocalFiles.deleteTree(each.place());
+        Files.deleteIfExists(FolderStorage.labelOf(each.place()));
         return true;
       }
     }

@@ -3,10 +3,12 @@ package io.swarm4j.agent.internal;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.Volume;
 import io.swarm4j.store.internal.LostRevisions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the swarm knows about one node's copy of a volume, beyond its {@link
@@ -22,6 +24,7 @@ import java.util.Map;
  * @param accepted the revision at which a user last accepted the copy, or 0
  * @param doubts the slot numbers whose data in this copy may not be current
  * @param presence what the node has last reported
+ * @param left what a move has left here, or null if this is no former copy of a move
  */
 @RecordBuilder
 public record CopyFacts(
@@ -34,11 +37,20 @@ public record CopyFacts(
     List<LostRevisions.Gap> writtenAfter,
     Map<Integer, Doubt> doubts,
     List<TaskId> startedWithout,
-    Presence presence)
+    Presence presence,
+    @Nullable Left left)
     implements CopyFactsBuilder.With {
 
   /** Whether a service has ever mounted the copy for writing, and whether it requires its data. */
   public record Use(boolean writes, boolean requires) {}
+
+  /**
+   * A former copy as a move has left it.
+   *
+   * @param digest the digest of its files
+   * @param claims the slots whose data it held
+   */
+  public record Left(String digest, List<Volume.Claim> claims) {}
 
   /** The reason why a copy may not be current. */
   public enum Doubt {
@@ -60,7 +72,17 @@ public record CopyFacts(
 
   public static CopyFacts of(long since, Instant born) {
     return new CopyFacts(
-        since, born, Map.of(), Map.of(), 0, 0, List.of(), Map.of(), List.of(), Presence.UNSEEN);
+        since,
+        born,
+        Map.of(),
+        Map.of(),
+        0,
+        0,
+        List.of(),
+        Map.of(),
+        List.of(),
+        Presence.UNSEEN,
+        null);
   }
 
   /** Checks whether the data of a slot may not be current. The first slot of a job counts as 1. */

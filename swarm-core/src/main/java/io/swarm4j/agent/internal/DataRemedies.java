@@ -67,18 +67,20 @@ public final class DataRemedies {
 
   /** Returns the advice for data that is on a node which cannot take the task. */
   public static String move(Volume copy) {
-    String copying =
-        EngineVolumeNames.isFolder(copy.name())
-            ? "copy the data to another node and "
-            : "copy the data, including any *.part-* volumes, to another node and ";
+    String copying = "copy the data to another node and ";
     if (copy.claims().isEmpty()) {
       // A volume without a record can be neither released nor named together with its node.
       return copying + choose(copy);
     }
-    return "stop the tasks that use it and then "
-        + copying
-        + "run "
-        + command("accept", copy.scope(), copy.qualifiedName() + " NODE")
+    String target = copy.qualifiedName() + " NODE";
+    return (EngineVolumeNames.isFolder(copy.name())
+            ? "stop the tasks that use it and then "
+                + copying
+                + "run "
+                + command("accept", copy.scope(), target)
+            : "move the volume with "
+                + command("move", copy.scope(), target)
+                + " or, if its node is lost, restore an archive with swarm4j volume restore --node")
         + ", or "
         + release(copy.scope(), copy.qualifiedName());
   }

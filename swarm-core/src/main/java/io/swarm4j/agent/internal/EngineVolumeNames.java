@@ -19,6 +19,8 @@ public final class EngineVolumeNames {
 
   private static final Pattern KEPT = Pattern.compile(".+\\.kept-[0-9a-f]{12}");
 
+  private static final Pattern STAGED = Pattern.compile(".+\\.staged-[0-9a-f]{12}");
+
   private EngineVolumeNames() {}
 
   /** Returns the scope and the name by which services mount a volume, unless it is anonymous. */
@@ -41,6 +43,16 @@ public final class EngineVolumeNames {
    */
   public static String withoutPart(String atEngine) {
     return atEngine.replaceFirst("\\.part-[0-9a-f]{12}$", "");
+  }
+
+  /** Returns the name of a volume in which a transfer prepares the files of another one. */
+  public static String staged(String name, String transfer) {
+    return name + ".staged-" + transfer;
+  }
+
+  /** Checks whether a volume is the staging volume of a restore, which no task mounts. */
+  public static boolean isStaged(String name) {
+    return STAGED.matcher(name).matches();
   }
 
   /** Checks whether the name of a record is the path of a bind folder. */

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards each call to another runtime. A decorator overrides the methods that it changes. */
-public abstract class ForwardingRuntime implements Runtime {
+public abstract class ForwardingRuntime implements Runtime, VolumeStorage.Provider {
   private final Runtime runtime;
 
   protected ForwardingRuntime(Runtime runtime) {
@@ -78,6 +78,11 @@ public abstract class ForwardingRuntime implements Runtime {
   @Override
   public Volumes volumes() {
     return runtime.volumes();
+  }
+
+  @Override
+  public List<VolumeStorage> storages(String image, boolean ofProject) {
+    return VolumeStorage.Provider.of(runtime, image, ofProject);
   }
 
   @Override

@@ -83,7 +83,7 @@ public final class RecordedVolumes {
 
   /** Checks whether a prune must keep a named volume. Without a session, the node keeps all. */
   public synchronized boolean protects(Held volume) {
-    return !current || known.containsKey(volume);
+    return !current || known.containsKey(volume) || EngineVolumeNames.isStaged(volume.name());
   }
 
   /** Sets whether a user has given a recorded volume up, so that no task waits for it. */

@@ -2,8 +2,14 @@ package io.swarm4j.agent.protocol;
 
 import io.swarm4j.agent.LogLine;
 import io.swarm4j.agent.LogSink;
+import io.swarm4j.agent.internal.FileRequest;
 import io.swarm4j.agent.internal.Sample;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.SinceLevel;
+import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.UsageReport;
 import java.util.List;
 
@@ -70,8 +76,21 @@ public sealed interface FromTask {
     /** The command or task exited with the given exit code. */
     record Exited(int code) implements Outcome {}
 
+    /** A {@link TaskRequest.Transfer} completed successfully. */
+    @SinceLevel(13)
+    record Transferred(FileRequest.Result result) implements Outcome {}
+
     /** The request could not be started, or was aborted before it completed. */
-    record Failed(Cause cause, String text) implements Outcome {}
+    record Failed(Cause cause, String text) implements Outcome {
+      /** Returns the exception that the caller of the request gets. */
+      public SwarmException toException() {
+        return switch (cause) {
+          case NODE_UNREACHABLE, TIMED_OUT -> new UnavailableException(text);
+          case NO_SUCH_TASK -> new NotFoundException(text);
+          case REFUSED -> new ConflictException(text);
+        };
+      }
+    }
   }
 
   /** The reason why a stream failed. */
@@ -80,7 +99,7 @@ public sealed interface FromTask {
     NODE_UNREACHABLE,
     /**
      * The node has no container for the task, because the container has not been created yet or has
-     * been removed.
+     * been removed. In a transfer, the path or the volume may be missing instead.
      */
     NO_SUCH_TASK,
     /** The runtime rejected the request or failed to carry it out. */

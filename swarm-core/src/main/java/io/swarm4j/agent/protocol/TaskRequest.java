@@ -2,7 +2,9 @@ package io.swarm4j.agent.protocol;
 
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.LogOptions;
+import io.swarm4j.agent.internal.FileRequest;
 import io.swarm4j.agent.internal.UsageRequest;
+import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.TaskId;
 import java.time.Duration;
 
@@ -53,6 +55,18 @@ public sealed interface TaskRequest {
    * @param drain how long the open connection may delay stopping the task
    */
   record Connect(TaskId task, int port, Duration drain) implements TaskRequest {}
+
+  /**
+   * Requests an operation on files. The node grants all credit for input explicitly, and a
+   * successful stream ends with {@link FromTask.Outcome.Transferred}.
+   */
+  @SinceLevel(13)
+  record Transfer(FileRequest request) implements TaskRequest {
+    @Override
+    public TaskId task() {
+      throw new UnsupportedOperationException("a transfer need not refer to a task");
+    }
+  }
 
   /**
    * A request about the resource usage of tasks. Because the request is not about a single task,

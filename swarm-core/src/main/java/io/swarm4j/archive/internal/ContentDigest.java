@@ -60,8 +60,9 @@ public final class ContentDigest {
     }
     files = files.add(hash("/" + entry.path()));
     if (entry.kind() != TarEntry.Kind.HARD_LINK) {
-      files =
-          files.add(hash(entry.kind() + " " + entry.size() + " " + checksum + " " + entry.link()));
+      // Java cannot create a link with a redundant slash.
+      String link = entry.link().isEmpty() ? "" : entry.link().replaceAll("/+(?=/)|(?<=.)/$", "");
+      files = files.add(hash(entry.kind() + " " + entry.size() + " " + checksum + " " + link));
     }
   }
 

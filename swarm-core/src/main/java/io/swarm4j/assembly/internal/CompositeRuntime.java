@@ -7,6 +7,7 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.Volumes;
 import io.swarm4j.agent.internal.RecordedVolumes;
 import io.swarm4j.agent.internal.UnknownImage;
+import io.swarm4j.agent.internal.VolumeStorage;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * image, or else on the first runtime that can pull images. If any runtime has an outage, the whole
  * node reports an outage.
  */
-public final class CompositeRuntime implements Runtime {
+public final class CompositeRuntime implements Runtime, VolumeStorage.Provider {
   private final List<Runtime> runtimes;
 
   private CompositeRuntime(List<Runtime> runtimes) {
@@ -93,8 +94,8 @@ public final class CompositeRuntime implements Runtime {
     return description.images() == null || description.images().pulls();
   }
 
-  private Runtime runtimeOf(ContainerSpec spec) {
-    String image = ImageSupport.normalized(spec.image());
+  private Runtime runtimeOf(String reference) {
+    String image = ImageSupport.normalized(reference);
     Runtime chosen = runtimes.get(0);
     ImageSupport best = ImageSupport.LACKS;
     for (Runtime runtime : runtimes) {
@@ -115,7 +116,7 @@ public final class CompositeRuntime implements Runtime {
         && ImageSupport.of(offered, ImageSupport.normalized(spec.image())) == ImageSupport.LACKS) {
       throw UnknownImage.failure(spec.image(), offered.registered());
     }
-    return runtimeOf(spec).create(task);
+    return runtimeOf(spec.image()).create(task);
   }
 
   @Override
@@ -125,7 +126,7 @@ public final class CompositeRuntime implements Runtime {
 
   @Override
   public List<Fault> unanswerable(ContainerSpec spec) {
-    return runtimeOf(spec).unanswerable(spec);
+    return runtimeOf(spec.image()).unanswerable(spec);
   }
 
   @Override
@@ -172,6 +173,14 @@ public final class CompositeRuntime implements Runtime {
             .thenApply(removed -> removed.contains(true));
       }
     };
+  }
+
+  @Override
+  public List<VolumeStorage> storages(String image, boolean ofProject) {
+    return Stream.concat(Stream.of(runtimeOf(image)), runtimes.stream())
+        .distinct()
+        .flatMap(runtime -> VolumeStorage.Provider.of(runtime, image, ofProject).stream())
+        .toList();
   }
 
   @Override

@@ -78,8 +78,11 @@ final class HomeSearch {
   private @Nullable Home classify(VolumeName name) {
     Volume own = VolumeClaims.own(state, name);
     List<Volume> current = own == null ? VolumeClaims.current(state, name) : List.of(own);
+    VolumeTransfer transfer = VolumeTransfers.holding(state, name, own);
     if (name.isFolder() && current.isEmpty()) {
       return null;
+    } else if (transfer != null) {
+      return VolumeTransfers.waitFor(state, transfer);
     } else if (LostRevisions.of(state).unconfirmed()) {
       return Home.undecided(
           DataRemedies.restored(name.source()), DataRemedies.confirm(name.scope()));

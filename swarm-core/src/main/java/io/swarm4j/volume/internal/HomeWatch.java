@@ -85,6 +85,7 @@ public final class HomeWatch {
   private static boolean concernsLists(Change change) {
     return UnrecordedVolumes.concern(change)
         || LostRevisions.concern(change)
+        || VolumeTransfers.concern(change)
         || VolumeMarks.concern(change);
   }
 

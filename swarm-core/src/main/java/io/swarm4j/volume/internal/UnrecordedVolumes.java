@@ -229,7 +229,7 @@ public final class UnrecordedVolumes {
           holders.stream()
               .filter(node -> isSuccessor(tx, node, volume) && of(tx, node.id()).contains(key))
               .toList();
-      if (successors.size() == 1 && isAbandoned(tx, volume)) {
+      if (successors.size() == 1 && isAbandoned(tx, volume) && !VolumeTransfers.holds(tx, volume)) {
         Node node = successors.get(0);
         VolumeClaims.moveHome(tx, volume, node);
         VolumeCopies.setCreated(tx, VolumeClaims.on(tx, volume.scope(), volume.name(), node));

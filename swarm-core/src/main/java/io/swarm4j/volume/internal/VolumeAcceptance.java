@@ -82,13 +82,19 @@ public final class VolumeAcceptance {
               + DataRemedies.noun(name)
               + "; create the service with 0 replicas, and then accept the copy");
     }
-    if (PendingDeletions.isPending(state, node.id(), scope, target.name())) {
+    if (VolumeTransfers.isBeingCleared(state, scope, target.name(), node.id())) {
       throw new ConflictException(
           "volume "
               + target.qualifiedName()
               + " is being deleted; copy the data again when it is gone");
     }
     return new VolumeAcceptance(node, target, source, joining);
+  }
+
+  /** Accepts the verified copy that a move has made of a record's files. */
+  static VolumeAcceptance ofCopy(State state, Volume source, Node node) {
+    return new VolumeAcceptance(
+        node, VolumeClaims.on(state, source.scope(), source.name(), node), source, List.of());
   }
 
   private static void requireMovable(Volume source, Volume target) {
@@ -204,6 +210,7 @@ public final class VolumeAcceptance {
                 .withSince(tx.revision())
                 .withAccepted(tx.revision())
                 .withDoubts(Map.of())
+                .withLeft(null)
                 .withPresence(CopyFacts.Presence.PRESENT));
   }
 }

@@ -126,6 +126,7 @@ public final class VolumeCatalog {
    */
   public static void release(Transaction tx, Volume volume) {
     Transaction whole = Confinement.whole(tx);
+    VolumeTransfers.makeWay(whole, volume.scope(), volume.name());
     requireUnused(whole, volume);
     VolumeMarks.setFormerCopies(whole, volume.scope(), volume.name());
     for (Volume alias : Sites.aliases(whole, volume)) {
@@ -150,6 +151,7 @@ public final class VolumeCatalog {
               + volume.hostname());
     }
     Transaction whole = Confinement.whole(tx);
+    VolumeTransfers.makeWay(whole, volume.scope(), volume.name());
     requireUnused(whole, volume);
     if (whole.node(volume.home()) == null
         || VolumeCopies.of(whole, volume).presence() == CopyFacts.Presence.MISSING) {

@@ -65,6 +65,12 @@ public final class VolumeFindings {
         found.add((copy.scope().isEmpty() ? "" : "scope " + copy.scope() + ": ") + missing);
       }
     }
+    for (VolumeTransfer transfer : VolumeTransfers.all(state)) {
+      String text = VolumeTransfers.waitFor(state, transfer).text();
+      if (transfer.isActive() && transfer.failure() != null && !waits.contains(text)) {
+        found.add(text);
+      }
+    }
     if (LostRevisions.of(state).unconfirmed() && !(state.volumes().isEmpty() && waits.isEmpty())) {
       found.add(
           "the swarm was restored, so no task starts with a local volume; "
@@ -87,7 +93,8 @@ public final class VolumeFindings {
   public static boolean waitsForData(State state, Task task) {
     if (!task.isDesiredAlive()
         || task.state().isAfter(TaskState.READY)
-        || state.service(task.serviceId()) == null) {
+        || state.service(task.serviceId()) == null
+        || VolumeTransfers.delays(state, task)) {
       return false;
     }
     Takeover takeover = task.takeover();
@@ -133,6 +140,31 @@ public final class VolumeFindings {
                 + " by "
                 + DataRemedies.noun(each.getValue().getFirst().name()))
         .collect(Collectors.joining(", "));
+  }
+
+  /** Says what becomes of each volume that only a drained node has. */
+  public static List<String> ofDrain(State state, Node node) {
+    return TransferPlans.onlyOn(state, node).stream()
+        .map(copy ->
+            "volume " + UnrecordedVolumes.qualifiedName(copy) + " " + fate(state, node, copy))
+        .sorted()
+        .toList();
+  }
+
+  private static String fate(State state, Node node, Volume copy) {
+    String failure = "";
+    for (VolumeTransfer move : VolumeTransfers.of(state, copy.scope(), copy.name())) {
+      if (node.id().equals(move.from()) && move.isActive()) {
+        return "is moving to node " + VolumeTransfer.hostname(state, move.to());
+      } else if (node.id().equals(move.from()) && move.failure() != null) {
+        failure = " (" + move.failure().text() + ")";
+      }
+    }
+    return TransferPlans.isEmptied(node)
+        ? "waits for its turn, or for a node that can take it"
+            + failure
+            + "; swarm4j volume move says why a node cannot"
+        : "stays on the node; move it with swarm4j volume move, or drain the node with its volumes";
   }
 
   /**

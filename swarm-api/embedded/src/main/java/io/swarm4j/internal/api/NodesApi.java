@@ -25,9 +25,12 @@ import io.swarm4j.model.NodeSpec;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.volume.internal.StorageClaims;
+import io.swarm4j.volume.internal.TransferPlans;
+import io.swarm4j.volume.internal.VolumeFindings;
 import io.swarm4j.write.internal.RequestContext;
 import java.time.Duration;
 import java.util.Comparator;
@@ -161,7 +164,9 @@ public record NodesApi(Host host) implements Nodes {
                 drain.since(),
                 drain.until(),
                 drain.tasks(),
-                new LeavingTasks(view, host.placement(), host.now()).from(node)));
+                new LeavingTasks(view, host.placement(), host.now()).from(node),
+                VolumeFindings.ofDrain(Confinement.whole(view), node),
+                TransferPlans.isEmptied(node)));
   }
 
   @Override
@@ -190,11 +195,16 @@ public record NodesApi(Host host) implements Nodes {
   }
 
   private static boolean isOver(View view, NodeId id) {
-    return !isDrained(view, id) || LeavingTasks.isEmpty(view, id);
+    return !isDrained(view, id) || isEmptied(view, id);
   }
 
   private static boolean isEmptied(View view, NodeId id) {
-    return isDrained(view, id) && LeavingTasks.isEmpty(view, id);
+    Node node = view.node(id);
+    return node != null
+        && isDrained(view, id)
+        && LeavingTasks.isEmpty(view, id)
+        && (!TransferPlans.isEmptied(node)
+            || TransferPlans.onlyOn(Confinement.whole(view), node).isEmpty());
   }
 
   private static boolean isDrained(View view, NodeId id) {

@@ -23,6 +23,7 @@ import io.swarm4j.stream.LogSource;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -168,6 +169,26 @@ public record TasksApi(Host host) implements Tasks {
     return host.taskAccess()
         .console()
         .attach(view, Lookup.TO_CHANGE.task(view, task), actor, stdin, streams);
+  }
+
+  @Override
+  public InputStream archive(String task, String path) {
+    return TaskFilesApi.of(host, task).archive(path);
+  }
+
+  @Override
+  public void extract(String task, String folder, InputStream tar) {
+    TaskFilesApi.of(host, task).extract(folder, tar);
+  }
+
+  @Override
+  public void copyFrom(String task, String path, Path file) {
+    TaskFilesApi.of(host, task).copyFrom(path, file);
+  }
+
+  @Override
+  public void copyTo(String task, Path file, String path) {
+    TaskFilesApi.of(host, task).copyTo(file, path);
   }
 
   @Override

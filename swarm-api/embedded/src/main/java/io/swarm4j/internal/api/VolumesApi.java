@@ -17,12 +17,16 @@ import io.swarm4j.volume.internal.VolumeCatalog;
 import io.swarm4j.volume.internal.VolumeFindings;
 import io.swarm4j.volume.internal.VolumeMarks;
 import io.swarm4j.volume.internal.VolumeProbes;
+import io.swarm4j.volume.internal.VolumeTransfers;
 import io.swarm4j.write.internal.RequestContext;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link SwarmVolumes} as transactions on the leader. */
@@ -117,6 +121,7 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
                                     + copy.name()
                                     + "; copy the data to that node first");
                           }
+                          VolumeTransfers.makeWay(Confinement.whole(tx), copy.scope(), copy.name());
                           acceptance.carryOut(Confinement.whole(tx));
                           return null;
                         }))));
@@ -141,12 +146,46 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
         all.stream().anyMatch(each -> each.name().equals(volume))
             || VolumeCatalog.isMounted(tx, engine.scope(), volume);
     Volume named = isPlain ? null : Lookup.TO_CHANGE.volume(all, volume);
+    VolumeTransfers.requireNone(
+        Confinement.whole(tx), engine.scope(), named == null ? volume : named.name(), true);
     return VolumeAcceptance.of(
         Confinement.whole(tx),
         engine.scope(),
         named == null ? volume : named.name(),
         named,
         Lookup.TO_CHANGE.node(tx, node));
+  }
+
+  @Override
+  public void move(String volume, String node) {
+    UpdateCall.refuseBlocking();
+    engine.waiting().join(moveAsync(volume, node, _ -> {}), ArchiveStream.NO_LIMIT);
+  }
+
+  @Override
+  public CompletionStage<@Nullable Void> moveAsync(
+      String volume, String node, LongConsumer progress) {
+    return VolumeFilesApi.of(engine, volume).move(node, progress);
+  }
+
+  @Override
+  public InputStream archive(String volume) {
+    return VolumeFilesApi.of(engine, volume).archive(false);
+  }
+
+  @Override
+  public InputStream archivePausingWriters(String volume) {
+    return VolumeFilesApi.of(engine, volume).archive(true);
+  }
+
+  @Override
+  public void restore(String volume, InputStream tar) {
+    VolumeFilesApi.of(engine, volume).restore(null, tar);
+  }
+
+  @Override
+  public void restore(String volume, String node, InputStream tar) {
+    VolumeFilesApi.of(engine, volume).restore(Objects.requireNonNull(node, "node"), tar);
   }
 
   @Override

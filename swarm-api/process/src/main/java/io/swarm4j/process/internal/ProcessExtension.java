@@ -33,11 +33,12 @@ public interface ProcessExtension extends AutoCloseable {
   TaskExtension extend(TaskContext task, Path folder) throws IOException;
 
   /**
-   * Returns the folder that contains the task's volumes.
+   * Returns the folder that contains a task's volumes.
    *
+   * @param ofProject whether the task is in the default scope, and has Compose's meaning
    * @param own the default folder, which belongs to the task's node and scope
    */
-  default Path volumes(TaskContext task, Path own) {
+  default Path volumes(boolean ofProject, Path own) {
     return own;
   }
 

@@ -76,6 +76,11 @@ public interface TaskExtension extends AutoCloseable {
    */
   default void prepare(Map<String, String> env) {}
 
+  /** Returns the folders that stand for the task's mounts, by their paths in the task. */
+  default Map<String, Path> folders() {
+    return Map.of();
+  }
+
   /** Maps the absolute path of the task's working directory to a path on this machine. */
   default Path workingDir(String path) {
     return Path.of(path);

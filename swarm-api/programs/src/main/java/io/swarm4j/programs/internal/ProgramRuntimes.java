@@ -205,8 +205,8 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
     }
 
     @Override
-    public Path volumes(TaskContext task, Path own) {
-      return sharesVolumes(task) ? shared.folder() : own;
+    public Path volumes(boolean ofProject, Path own) {
+      return ofProject ? shared.folder() : own;
     }
 
     @Override

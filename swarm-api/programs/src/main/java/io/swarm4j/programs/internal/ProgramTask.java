@@ -234,6 +234,12 @@ final class ProgramTask implements TaskExtension {
     return paths().workingDir(path);
   }
 
+  @Override
+  public Map<String, Path> folders() {
+    TaskPaths known = paths;
+    return known == null ? Map.of() : known.folders();
+  }
+
   private TaskPaths paths() {
     return Objects.requireNonNull(paths, "the task has not started");
   }

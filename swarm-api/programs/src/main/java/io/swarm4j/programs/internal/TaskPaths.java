@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -72,6 +73,13 @@ final class TaskPaths {
             .map(target -> target + "\t" + sources.get(target))
             .collect(Collectors.joining("\n")));
     places = sources;
+  }
+
+  /** Returns the mounted folders by their targets. */
+  Map<String, Path> folders() {
+    Map<String, Path> folders = new HashMap<>(places);
+    folders.values().removeIf(source -> !Files.isDirectory(source));
+    return folders;
   }
 
   private static Stream<String> longestFirst(Map<String, Path> places) {
