@@ -60,11 +60,9 @@ final class SlotsReturnToTheirData implements Invariant {
     for (Change change : commit.changes()) {
       if (change.latest() instanceof Volume decided
           && (change.after() == null || isChosen(commit, decided))) {
-        for (Volume.Claim claim : decided.claims()) {
-          places
-              .keySet()
-              .removeIf(data -> data.scope().equals(decided.scope()) && isOf(data, claim));
-        }
+        forgetSlotsOf(decided);
+      } else if (change.before() instanceof Volume released && isRecordedAgain(commit, released)) {
+        forgetSlotsOf(released);
       }
     }
     for (Change change : commit.changes()) {
@@ -76,6 +74,21 @@ final class SlotsReturnToTheirData implements Invariant {
         }
       }
     }
+  }
+
+  private void forgetSlotsOf(Volume volume) {
+    for (Volume.Claim claim : volume.claims()) {
+      places.keySet().removeIf(data -> data.scope().equals(volume.scope()) && isOf(data, claim));
+    }
+  }
+
+  /**
+   * Checks whether a commit has released a volume and recorded it again for a waiting task. Such a
+   * commit shows a changed record instead of a deleted one.
+   */
+  private static boolean isRecordedAgain(Commit commit, Volume volume) {
+    return VolumeCopies.of(commit.after(), volume).since()
+        != VolumeCopies.of(commit.before(), volume).since();
   }
 
   private static boolean isChosen(Commit commit, Volume volume) {

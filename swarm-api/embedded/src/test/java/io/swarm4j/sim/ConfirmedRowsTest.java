@@ -73,7 +73,10 @@ class ConfirmedRowsTest {
 
   /** Replays seeds that once revealed a bug. */
   @ParameterizedTest(name = "{0}, seed {1}: {2}")
-  @CsvSource("OPERATIONS, 90000046, a server yielded to the finished task of its own slot")
+  @CsvSource({
+    "OPERATIONS, 90000046, a server yielded to the finished task of its own slot",
+    "OPERATIONS, 90002092, an invariant missed a release whose commit recorded the volume again"
+  })
   void earlierFaultsStayFixed(RowsMode mode, int seed, String fault) {
     assertThat(mode.run(seed, 1).flaws()).as(fault).isEmpty();
   }
