@@ -357,7 +357,8 @@ class LaggingFollowerTest {
           leader.volumes().release("data@m1");
           volume.run();
         });
-    Payload unconfirmed = Encoded.of(LostRevisions.class, new LostRevisions(List.of(), true));
+    Payload unconfirmed =
+        Encoded.of(LostRevisions.class, new LostRevisions(List.of(), true, List.of()));
     Runnable restored =
         () ->
             managers.write(tx -> {

@@ -128,7 +128,14 @@ final class SampleRecords {
     ServerClaims.put(
         tx,
         new ServerClaims.Claim(
-            task.id(), NODE, "db.1", Map.of("3f9a", "data"), List.of("kept"), false, task.id()));
+            task.id(),
+            NODE,
+            "db.1",
+            Map.of("3f9a", "data"),
+            List.of("kept"),
+            false,
+            task.id(),
+            true));
     TaskGrants.setAddress(tx, task, "10.0.0.7");
     TaskGrants.withhold(tx, task(writer, 2));
 

@@ -44,6 +44,10 @@ class StoredTypesTest {
    */
   private static final Map<String, String> IGNORABLE =
       Map.of(
+          "LostRevisions.unreported",
+          "An older leader gives no permits, so no server waits for a node.",
+          "ToManager.Heartbeat.unreportedWriters",
+          "An older leader gives no permits, and an older node reports no server.",
           "ToManager.TaskReport.data",
           "An older leader gives no permits, so the node does not wait for one.",
           "VolumeNeeds.permit",

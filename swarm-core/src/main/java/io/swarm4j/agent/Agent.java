@@ -409,6 +409,13 @@ public final class Agent implements AutoCloseable {
     }
 
     @Override
+    public boolean hasUnreportedWriters() {
+      return !withdrawnWriters.isEmpty()
+          || runs.values().stream()
+              .anyMatch(run -> run.mayClaimStorage() && reporter.isPending(run.id()));
+    }
+
+    @Override
     public void opened(long session, Managers.Link link) {
       expelled = false;
       streams = new TaskStreams(loop, session, Agent.this::container, meter, link::send);

@@ -55,6 +55,12 @@ final class ManagerConnection {
     /** Checks whether a task that the leader has withdrawn may still write to a local volume. */
     boolean isRemovingWriter();
 
+    /**
+     * Checks whether a withdrawn task with mounts has yet to stop, or the leader has yet to store
+     * the status of another task with mounts.
+     */
+    boolean hasUnreportedWriters();
+
     /** Called when the leader has opened a session. */
     void opened(long session, Managers.Link link);
 
@@ -494,7 +500,8 @@ final class ManagerConnection {
             deleter.done(),
             volumes.forHeartbeat(!deleter.done().isEmpty()),
             imagesToAskAbout(),
-            volumes.reportForHeartbeat()));
+            volumes.reportForHeartbeat(),
+            !hasAssignments() || listener.hasUnreportedWriters()));
     planBeat(timing.heartbeatRetry(open instanceof ReplicatedLink to && to.hasOtherManagers()));
     listener.heartbeatSent();
   }

@@ -15,6 +15,7 @@ import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeStatus;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.orchestrator.Reconciler;
@@ -24,6 +25,7 @@ import io.swarm4j.store.ReplicatedLog.Member;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.LanClaims;
+import io.swarm4j.store.internal.LostRevisions;
 import io.swarm4j.store.internal.OtherGroupCalls;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
@@ -316,6 +318,12 @@ public final class Dispatcher implements Reconciler {
     }
     if (register.inventory() != null) {
       StatusMerge.markMissing(tx, node, register.inventory());
+      // A node that has any other task counts as reported only after a heartbeat has said so.
+      if (register.inventory().tasks().stream()
+          .map(tx::task)
+          .allMatch(task -> task != null && task.state() == TaskState.RUNNING)) {
+        LostRevisions.reported(tx, node.id());
+      }
     }
     if (node.role() == NodeRole.MANAGER) {
       ledger.addSamples(tx, null, register.remembered(), true);

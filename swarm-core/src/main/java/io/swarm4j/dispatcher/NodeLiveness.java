@@ -24,6 +24,7 @@ import io.swarm4j.store.ReplicatedLog.Member;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.Encoded;
+import io.swarm4j.store.internal.LostRevisions;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.volume.internal.PendingDeletions;
@@ -180,6 +181,10 @@ final class NodeLiveness {
     if (ledger != null) {
       VolumeReport report = Encoded.read(VolumeReport.class, ledger);
       write(tx -> VolumeCopies.report(tx, session.node, report));
+    }
+    if (!beat.unreportedWriters()
+        && LostRevisions.of(store.view()).unreported().contains(session.node)) {
+      write(tx -> LostRevisions.reported(tx, session.node));
     }
     if (beat.closing() && !session.closing) {
       session.closing = true;

@@ -113,12 +113,14 @@ final class ServerGate {
         || !task.isDesiredAlive()) {
       return;
     }
-    TaskId rival = DataPolicies.isMultiWriter(service.spec()) ? null : rival(tx, claim);
+    boolean isExclusive = !DataPolicies.isMultiWriter(service.spec());
+    TaskId rival = isExclusive ? rival(tx, claim) : null;
     // A single writer has its lease, which outlasts a restore.
     boolean unconfirmed =
         !claim.places().isEmpty()
             && !tx.specOf(task).isFenced()
-            && LostRevisions.of(tx).unconfirmed();
+            && (LostRevisions.of(tx).unconfirmed()
+                || (isExclusive && claim.unreportedNode(tx) != null));
     // A replica that has waited must not take the data between the two tasks of an updated slot.
     Task former = claim.rival() == null ? null : tx.task(claim.rival());
     boolean yields =

@@ -51,7 +51,9 @@ final class FakeNode {
   }
 
   void beat() {
-    say(new ToManager.Heartbeat(session(), null, false, null, List.of(), null, List.of(), null));
+    say(
+        new ToManager.Heartbeat(
+            session(), null, false, null, List.of(), null, List.of(), null, false));
     time.settle();
   }
 

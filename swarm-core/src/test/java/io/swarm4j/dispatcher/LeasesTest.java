@@ -71,7 +71,7 @@ class LeasesTest {
     void beatFor(int seconds) {
       for (int i = 0; i < seconds; i++) {
         swarm.passSeconds(1);
-        say(new ToManager.Heartbeat(0, null, false, null, List.of(), null, List.of(), null));
+        say(new ToManager.Heartbeat(0, null, false, null, List.of(), null, List.of(), null, false));
       }
     }
 

@@ -66,7 +66,7 @@ class NodeReachTest {
     assertThat(node.refusals()).containsExactly("node not registered");
     node.say(
         new ToManager.Heartbeat(
-            node.session(), null, false, null, List.of(), null, List.of(), null));
+            node.session(), null, false, null, List.of(), null, List.of(), null, false));
     swarm.time.settle();
     assertThat(node.refusals()).endsWith("session invalid");
   }

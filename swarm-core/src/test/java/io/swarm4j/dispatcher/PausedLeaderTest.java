@@ -63,7 +63,7 @@ class PausedLeaderTest {
         node.say(new ToManager.Report(node.session(), 1, List.of(), notice, List.of()));
         node.say(
             new ToManager.Heartbeat(
-                node.session(), null, true, null, List.of(), null, List.of(), null));
+                node.session(), null, true, null, List.of(), null, List.of(), null, false));
         swarm.time.settle();
         node.close();
       }

@@ -36,7 +36,7 @@ class RestartingNodeTest {
     node.say(new ToManager.Report(node.session(), 100, List.of(), notice, List.of()));
     node.say(
         new ToManager.Heartbeat(
-            node.session(), null, true, null, List.of(), null, List.of(), null));
+            node.session(), null, true, null, List.of(), null, List.of(), null, false));
     swarm.time.settle();
     node.close();
   }

@@ -96,8 +96,8 @@ class VolumeDefectsTest extends DefectsContract {
           named("the check of a restore omits silent nodes", 2)
               .edit(
                   "volume.internal.VolumeFindings",
-                  "node -> node.status().state() != Node.NodeState.READY",
-                  "node -> false"),
+                  "node.status().state() != Node.NodeState.READY || lost.unreported().contains(node.id())",
+                  "false"),
           named("the check of a restore omits folders", 17)
               .edit(
                   "volume.internal.VolumeFindings",

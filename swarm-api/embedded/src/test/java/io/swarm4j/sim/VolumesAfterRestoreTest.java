@@ -182,6 +182,58 @@ class VolumesAfterRestoreTest extends VolumeFixture {
         .isInstanceOf(PermissionDeniedException.class);
   }
 
+  /** Returns a backup without the database, which then runs on a share on w1. */
+  private View backUpBeforeAServerOnAShare() {
+    actAsOperator();
+    View backup = cluster.view();
+    createOn("w1", mounting(DB, SHARE));
+    return backup;
+  }
+
+  private void createServerOnAShareBeside(String node) {
+    set(node, Node.Availability.PAUSE);
+    create(mounting(DB, SHARE));
+  }
+
+  @Test
+  void aServerOnAShareWaitsUntilAnotherNodeHasStoppedAContainerThatTheBackupLacks() {
+    View backup = backUpBeforeAServerOnAShare();
+    ConfirmedRows rows = new ConfirmedRows(sim, user);
+
+    cluster.power().restore(backup);
+    assertThat(sim.swarm().await(view -> isReady(view, "w1"), Duration.ofSeconds(20))).isTrue();
+    sim.pass(Duration.ofSeconds(6));
+    assertThat(user.volumes().checkRestore())
+        .containsExactly("node w1 has not reported, and may have newer data");
+    user.volumes().confirmRestore();
+    createServerOnAShareBeside("w1");
+
+    assertThat(rows.flaws).isEmpty();
+    assertThat(hosts("db")).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"return", "removal"})
+  void aServerOnAShareWaitsForANodeThatIsCutOffDuringARestore(String end) {
+    View backup = backUpBeforeAServerOnAShare();
+    ConfirmedRows rows = new ConfirmedRows(sim, user);
+    cluster.network().partition(List.of("w1"), List.of("m1"));
+
+    restore(backup);
+    confirmRestore();
+    createServerOnAShareBeside("w1");
+    assertWaits("db", "node w1 has not reported", "docker node rm --force w1");
+
+    if (end.equals("return")) {
+      cluster.network().heal();
+      settle();
+    } else {
+      removeNode("w1");
+    }
+    assertThat(rows.flaws).isEmpty();
+    assertThat(hosts("db")).hasSize(1);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"volume", "folder"})
   void aServerWaitsForAContainerThatTheBackupLacks(String storage) {

@@ -98,6 +98,8 @@ public sealed interface ToManager {
    * @param images the pulled images for which the node asks whether the swarm still needs them. The
    *     list is usually empty
    * @param ledger the encoded state of the recorded volumes, or null if it has not changed
+   * @param unreportedWriters whether the node may run a task with mounts of which the leader does
+   *     not know, as after a restore
    */
   record Heartbeat(
       long session,
@@ -107,7 +109,8 @@ public sealed interface ToManager {
       List<String> deleted,
       @Nullable List<Volumes.Held> volumes,
       List<ImageUse> images,
-      @Nullable Payload ledger)
+      @Nullable Payload ledger,
+      boolean unreportedWriters)
       implements ToManager {
     public Heartbeat {
       deleted = deleted == null ? List.of() : List.copyOf(deleted);

@@ -41,6 +41,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,7 @@ public final class ServerClaims {
    *     storage. The options of a volume may contain credentials, and are not stored here
    * @param kept the names of the volumes that the task uses although its spec lacks them
    * @param rival the task that keeps this claim from being granted, or null
+   * @param shared whether other nodes can mount any of the places
    */
   public record Claim(
       TaskId task,
@@ -74,9 +76,10 @@ public final class ServerClaims {
       Map<String, String> places,
       List<String> kept,
       boolean granted,
-      @Nullable TaskId rival) {
+      @Nullable TaskId rival,
+      boolean shared) {
     public Claim decided(boolean isGranted, @Nullable TaskId newRival) {
-      return new Claim(task, node, name, places, kept, isGranted, newRival);
+      return new Claim(task, node, name, places, kept, isGranted, newRival, shared);
     }
 
     /**
@@ -89,6 +92,19 @@ public final class ServerClaims {
           && (own.status().state() != Node.NodeState.DOWN
               || node.equals(other.node)
               || !Sites.shareAll(state, node, other.node));
+    }
+
+    /**
+     * Returns a node that may still run the same server on this claim's data without a claim,
+     * because a restore has lost that claim. Returns null if there is no such node.
+     */
+    public @Nullable Node unreportedNode(State state) {
+      return shared
+          ? LostRevisions.of(state).unreported().stream()
+              .flatMap(id -> Stream.ofNullable(state.node(id)))
+              .findFirst()
+              .orElse(null)
+          : null;
     }
 
     /** Returns the source of the data that another claim covers too, or null if there is none. */
@@ -180,7 +196,9 @@ public final class ServerClaims {
         }
       }
     }
-    return new Claim(task.id(), node.id(), state.nameOf(task), places, kept, false, null);
+    boolean shared =
+        use.data().stream().anyMatch(data -> data.kind() == DataUse.Kind.SERVER && data.shared());
+    return new Claim(task.id(), node.id(), state.nameOf(task), places, kept, false, null, shared);
   }
 
   /** Records the local folders and the kept volumes of a task. */
@@ -235,13 +253,7 @@ public final class ServerClaims {
     Claim rival = of(state, claim.rival());
     String source = rival == null ? null : claim.sharedWith(rival);
     if (rival == null || source == null) {
-      String first = claim.places().values().stream().findFirst().orElse(null);
-      return first != null && LostRevisions.of(state).unconfirmed()
-          ? new VolumeNeeds.Permit(
-              false,
-              new Reason.AwaitingVolume(first),
-              DataRemedies.restored(first) + "; " + DataRemedies.confirm(task.scope()))
-          : new VolumeNeeds.Permit(false, null, "");
+      return afterRestore(state, task, claim);
     }
     Task other = state.task(rival.task());
     Node node = state.node(rival.node());
@@ -256,8 +268,8 @@ public final class ServerClaims {
               + DataRemedies.noun(source)
               + ", on node "
               + node.hostname()
-              + "; bring that node back, or switch it off and run docker node rm --force "
-              + node.hostname()
+              + "; "
+              + bringBackOrRemove(node)
               + "; the label "
               + FenceLabels.SINGLE_WRITER
               + " makes such a failover automatic");
@@ -269,6 +281,34 @@ public final class ServerClaims {
     }
     return new VolumeNeeds.Permit(
         false, new Reason.AwaitingStorage(rival.task()), what + "; " + remedy(state, task, other));
+  }
+
+  /** Returns the answer to a claim that has no rival, and that only a restore can keep waiting. */
+  private static VolumeNeeds.Permit afterRestore(State state, Task task, Claim claim) {
+    String first = claim.places().values().stream().findFirst().orElse(null);
+    Node unreported = claim.unreportedNode(state);
+    if (first != null && LostRevisions.of(state).unconfirmed()) {
+      return new VolumeNeeds.Permit(
+          false,
+          new Reason.AwaitingVolume(first),
+          DataRemedies.restored(first) + "; " + DataRemedies.confirm(task.scope()));
+    } else if (first != null && unreported != null) {
+      return new VolumeNeeds.Permit(
+          false,
+          new Reason.AwaitingVolume(first),
+          "the swarm was restored, and node "
+              + unreported.hostname()
+              + " has not reported whether it still runs a server on "
+              + DataRemedies.noun(first)
+              + "; "
+              + bringBackOrRemove(unreported));
+    }
+    return new VolumeNeeds.Permit(false, null, "");
+  }
+
+  private static String bringBackOrRemove(Node node) {
+    return "bring that node back, or switch it off and run docker node rm --force "
+        + node.hostname();
   }
 
   /** Returns the advice for a task that cannot run beside another one. */

@@ -140,12 +140,14 @@ public final class VolumeFindings {
    * swarm.
    */
   public static List<String> ofRestore(State state) {
-    if (!LostRevisions.of(state).unconfirmed()) {
+    LostRevisions lost = LostRevisions.of(state);
+    if (!lost.unconfirmed()) {
       return List.of();
     }
     Set<String> found = new TreeSet<>();
     state.nodes().stream()
-        .filter(node -> node.status().state() != Node.NodeState.READY)
+        .filter(node ->
+            node.status().state() != Node.NodeState.READY || lost.unreported().contains(node.id()))
         .map(Node::hostname)
         .forEach(node -> found.add("node " + node + " has not reported, and may have newer data"));
     UnrecordedVolumes.Listing unrecorded = UnrecordedVolumes.listing(state);
