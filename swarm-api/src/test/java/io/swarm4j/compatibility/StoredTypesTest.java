@@ -44,6 +44,10 @@ class StoredTypesTest {
    */
   private static final Map<String, String> IGNORABLE =
       Map.of(
+          "CopyFacts.found",
+          "An older leader chooses between copies by its own rules.",
+          "CopyFacts.mustBeNew",
+          "An older node uses a volume that it has, as it did before.",
           "LostRevisions.unreported",
           "An older leader gives no permits, so no server waits for a node.",
           "ToManager.Heartbeat.unreportedWriters",

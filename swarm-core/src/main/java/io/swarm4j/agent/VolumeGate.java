@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps one task from getting its volumes until they hold its data, have no former writer, and the
  * leader permits its server to run. The leader states its conditions in {@link VolumeNeeds}, and
- * the node's records say which volumes must exist. A waiting task does not fail, so it uses no
- * restart attempt.
+ * the node's records say which volumes must exist, and which must not. A waiting task does not
+ * fail, so it uses no restart attempt.
  *
  * <p>This class is confined to the agent's loop.
  */
@@ -166,6 +166,9 @@ final class VolumeGate {
       return;
     }
     waiting = null;
+    if (starts || blockedContainer != null) {
+      needs.volumes().forEach(need -> agent.volumes().records().beginCreation(key(need.name())));
+    }
     if (reported) {
       reported = false;
       run.report(run.status().because(null, ""));
@@ -174,15 +177,16 @@ final class VolumeGate {
   }
 
   /**
-   * Checks that the leader has no objection to any local volume, and that no required one is
-   * missing.
+   * Checks that the leader has no objection to any local volume, that no required one is missing,
+   * and that no former copy stands in for a new one.
    */
   private boolean hasItsVolumes() {
     List<String> required = requiredVolumes();
+    List<String> fresh = newVolumes();
     List<String> unknown =
         Stream.concat(
                 needs.volumes().stream().filter(need -> need.hold() != null).map(Need::name),
-                required.stream())
+                Stream.concat(required.stream(), fresh.stream()))
             .filter(name -> !located.containsKey(name))
             .distinct()
             .toList();
@@ -206,18 +210,42 @@ final class VolumeGate {
         return waitFor(need.name(), hold.message());
       }
     }
+    String scope = run.assignment().task().scope();
     for (String name : required) {
       if (located.get(name) == Location.ABSENT) {
-        if (!reported) {
-          agent.volumes().report(); // The leader learns of the loss from the list.
-        }
-        return waitFor(
+        return listAndWaitFor(name, DataRemedies.missing(scope, name, hostname()));
+      }
+    }
+    for (String name : fresh) {
+      if (located.get(name) == Location.LOCAL) {
+        return listAndWaitFor(
             name,
-            DataRemedies.missing(
-                run.assignment().task().scope(), name, agent.runtime().describe().hostname()));
+            DataRemedies.formerCopy(name, hostname())
+                + "; "
+                + DataRemedies.acceptOrDelete(scope, name, hostname()));
       }
     }
     return true;
+  }
+
+  private String hostname() {
+    return agent.runtime().describe().hostname();
+  }
+
+  private boolean listAndWaitFor(String volume, String message) {
+    if (!reported) {
+      agent.volumes().report(); // The leader learns from the list which volumes exist.
+    }
+    return waitFor(volume, message);
+  }
+
+  /** Returns the volumes that the task must create, instead of using ones that exist. */
+  private List<String> newVolumes() {
+    return needs.volumes().stream()
+        .filter(need -> !need.cache() && run.container() instanceof VolumeUser)
+        .map(Need::name)
+        .filter(name -> agent.volumes().records().mustBeAbsent(key(name)))
+        .toList();
   }
 
   private List<String> requiredVolumes() {
@@ -261,7 +289,7 @@ final class VolumeGate {
           answers.forEach((name, answer) ->
               found.put(
                   name,
-                  answer.join() != Location.UNKNOWN
+                  answer.join() != Location.UNKNOWN || agent.volumes().isUnlisted()
                       ? answer.join()
                       : agent.volumes().holds(key(name)) ? Location.LOCAL : Location.ABSENT));
           return found;

@@ -272,6 +272,49 @@ class VolumeRecordsTest extends VolumeFixture {
     assertThat(hosts("db")).containsExactly("w1");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"accept", "delete"})
+  void aReleasedCopyThatItsNodeHasYetToListIsNotUsed(String remedy) {
+    createOn("w1", DB);
+    scale(0);
+    rebootWithoutDisk();
+    user.volumes().release("data");
+    set("m1", Availability.PAUSE);
+    set("w2", Availability.PAUSE);
+    settle();
+
+    copyTo("w1");
+    scale(1);
+    assertWaits("db", "node w1 has a former or released copy", "accept --scope acme data w1");
+
+    if (remedy.equals("accept")) {
+      user.volumes().accept("data", "w1");
+    } else {
+      disk("w1").clear();
+    }
+    settle();
+    assertThat(hosts("db")).containsExactly("w1");
+    assertThat(doctor()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFurtherReplicaTakesACopyThatWasMadeByHandOnlyAfterAccept(boolean isListed) {
+    createOn("w1", onePerNode(DB));
+    set("m1", Availability.PAUSE);
+
+    copyTo("w2");
+    if (isListed) {
+      settle();
+    }
+    scale(2);
+    assertWaits("db", "swarm4j volume accept --scope acme data");
+
+    user.volumes().accept("data", "w2");
+    settle();
+    assertThat(hosts("db")).containsExactlyInAnyOrder("w1", "w2");
+  }
+
   @Test
   void aDatabaseStartsEmptyOnAnotherNodeAfterARelease() {
     createOn("w1", DB);

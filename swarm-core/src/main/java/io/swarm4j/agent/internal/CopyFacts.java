@@ -22,6 +22,9 @@ import java.util.Map;
  * @param accepted the revision at which a user last accepted the copy, or 0
  * @param doubts the slot numbers whose data in this copy may not be current
  * @param presence what the node has last reported
+ * @param found whether any node already had a volume of this name when the name was first recorded
+ * @param mustBeNew whether a task has yet to create the volume, and must not use one that the node
+ *     has already. The first start and an acceptance end that condition
  */
 @RecordBuilder
 public record CopyFacts(
@@ -34,7 +37,9 @@ public record CopyFacts(
     List<LostRevisions.Gap> writtenAfter,
     Map<Integer, Doubt> doubts,
     List<TaskId> startedWithout,
-    Presence presence)
+    Presence presence,
+    boolean found,
+    boolean mustBeNew)
     implements CopyFactsBuilder.With {
 
   /** Whether a service has ever mounted the copy for writing, and whether it requires its data. */
@@ -60,7 +65,18 @@ public record CopyFacts(
 
   public static CopyFacts of(long since, Instant born) {
     return new CopyFacts(
-        since, born, Map.of(), Map.of(), 0, 0, List.of(), Map.of(), List.of(), Presence.UNSEEN);
+        since,
+        born,
+        Map.of(),
+        Map.of(),
+        0,
+        0,
+        List.of(),
+        Map.of(),
+        List.of(),
+        Presence.UNSEEN,
+        false,
+        false);
   }
 
   /** Checks whether the data of a slot may not be current. The first slot of a job counts as 1. */

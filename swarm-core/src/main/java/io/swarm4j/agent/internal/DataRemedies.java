@@ -95,9 +95,13 @@ public final class DataRemedies {
         : join;
   }
 
-  public static String acceptOrDelete(Volume copy) {
+  public static String formerCopy(String volume, String hostname) {
+    return "node " + hostname + " has a former or released copy of volume " + volume;
+  }
+
+  public static String acceptOrDelete(String scope, String volume, String hostname) {
     return "use it with "
-        + command("accept", copy.scope(), copy.name() + " " + copy.hostname())
+        + command("accept", scope, volume + " " + hostname)
         + ", or delete it with docker volume rm on that node";
   }
 

@@ -4,6 +4,7 @@ import io.swarm4j.agent.Volumes.Held;
 import io.swarm4j.agent.internal.CopyFacts.Presence;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,10 @@ public final class RecordedVolumes {
   public static final List<Held> UNLISTED = Collections.unmodifiableList(new ArrayList<>());
 
   private final Map<Held, Known> known = new LinkedHashMap<>();
+
+  /** The records whose volumes {@linkplain CopyFacts#mustBeNew must be new}. */
+  private final Map<Held, Creation> creations = new HashMap<>();
+
   private long changes;
   private long revision;
   private boolean current;
@@ -31,6 +36,11 @@ public final class RecordedVolumes {
    * @param givenUp whether a user has removed the volume through this node's API
    */
   private record Known(long since, Presence presence, long change, boolean givenUp) {}
+
+  /**
+   * Whether this node has let a task create the volume of the record that dates from a revision.
+   */
+  private record Creation(long since, boolean begun) {}
 
   /** Checks whether a runtime has returned {@link #UNLISTED}. */
   @SuppressWarnings("ReferenceEquality")
@@ -51,8 +61,14 @@ public final class RecordedVolumes {
     } else {
       removed.forEach(known::remove);
     }
+    creations.keySet().retainAll(known.keySet());
     for (VolumeManifest.Entry entry : manifest.entries()) {
       CopyFacts facts = entry.facts();
+      if (!facts.mustBeNew()) {
+        creations.remove(entry.volume());
+      } else if (!new Creation(facts.since(), true).equals(creations.get(entry.volume()))) {
+        creations.put(entry.volume(), new Creation(facts.since(), false));
+      }
       Known former = known.get(entry.volume());
       boolean same = former != null && former.since == facts.since();
       if (former == null || !same || former.presence != facts.presence()) {
@@ -78,7 +94,21 @@ public final class RecordedVolumes {
   /** Checks whether a volume is recorded as created, so that the node must not create it again. */
   public synchronized boolean mustExist(Held volume) {
     Known record = known.get(volume);
-    return record != null && record.presence != Presence.UNSEEN && !record.givenUp;
+    return record != null
+        && record.presence != Presence.UNSEEN
+        && !record.givenUp
+        && !creations.containsKey(volume);
+  }
+
+  /** Checks whether a volume must be new, and no task of this node can have created it yet. */
+  public synchronized boolean mustBeAbsent(Held volume) {
+    Creation creation = creations.get(volume);
+    return creation != null && !creation.begun;
+  }
+
+  /** Records that a task may create a volume from now on. */
+  public synchronized void beginCreation(Held volume) {
+    creations.computeIfPresent(volume, (_, creation) -> new Creation(creation.since, true));
   }
 
   /** Checks whether a prune must keep a named volume. Without a session, the node keeps all. */

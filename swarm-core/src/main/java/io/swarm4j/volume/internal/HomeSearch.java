@@ -129,13 +129,11 @@ final class HomeSearch {
     }
   }
 
-  /**
-   * Returns the volumes that nodes have without a record, unless a user has given such copies up.
-   */
+  /** Returns the volumes that nodes have without a record, if the slot may take such a volume. */
   private List<Volume> existing(VolumeName name) {
-    return VolumeMarks.hasFormerCopies(state, name.scope(), name.source())
-        ? List.of()
-        : unrecorded.copiesOf(name.scope(), name.source());
+    return VolumeClaims.mayTakeUnrecorded(state, name)
+        ? unrecorded.copiesOf(name.scope(), name.source())
+        : List.of();
   }
 
   /** Returns the copies that a slot with a record of its own may take. */
@@ -300,8 +298,8 @@ final class HomeSearch {
     if (usable.isEmpty()) {
       Volume copy = Objects.requireNonNull(former.get(common.getFirst().id()));
       return Home.undecided(
-          "node " + copy.hostname() + " has a former or released copy of volume " + copy.name(),
-          DataRemedies.acceptOrDelete(copy));
+          DataRemedies.formerCopy(copy.name(), copy.hostname()),
+          DataRemedies.acceptOrDelete(copy.scope(), copy.name(), copy.hostname()));
     }
     if (tied != null) {
       return new Home(Home.Kind.TIED, usable, tied.preferred(), tied.reason(), tied.remedy());

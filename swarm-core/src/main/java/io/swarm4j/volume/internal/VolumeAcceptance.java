@@ -204,6 +204,7 @@ public final class VolumeAcceptance {
                 .withSince(tx.revision())
                 .withAccepted(tx.revision())
                 .withDoubts(Map.of())
+                .withMustBeNew(false)
                 .withPresence(CopyFacts.Presence.PRESENT));
   }
 }

@@ -75,6 +75,20 @@ public final class VolumeClaims {
             .toList();
   }
 
+  /**
+   * Checks whether a slot may take a volume that a node has without a record. It may not if a user
+   * has given a copy of that name up. Nor may a replica if the swarm has created the name's first
+   * volume, because somebody must have made the further one by hand. The slot of a global service
+   * has no other node, and a machine that joins may bring its volume along.
+   */
+  static boolean mayTakeUnrecorded(State state, VolumeName name) {
+    return !VolumeMarks.hasFormerCopies(state, name.scope(), name.source())
+        && (name.slot() instanceof SlotKey.OnNode
+            || current(state, name).stream()
+                .limit(1)
+                .allMatch(copy -> VolumeCopies.of(state, copy).found()));
+  }
+
   /** Returns the record of a volume on a node, or a new record that is not stored yet. */
   static Volume on(State state, String scope, String name, Node node) {
     VolumeId id = VolumeId.of(scope, name, node.id());
@@ -125,11 +139,16 @@ public final class VolumeClaims {
         Volume own = own(tx, name);
         boolean mayClaim =
             own == null
-                ? !name.isFolder()
-                    || current(tx, name).stream().anyMatch(copy -> isAt(tx, copy, name, node))
+                ? !name.isFolder() || !recordsAt(tx, name, node).isEmpty()
                 : isAt(tx, own, name, node);
+        // The leader's list of a node's volumes may be outdated, so the node checks again.
+        boolean mustBeNew =
+            own == null && !mayTakeUnrecorded(tx, name) && recordsAt(tx, name, node).isEmpty();
         if (mayClaim) {
-          claim(tx, task, node, name);
+          Volume copy = claim(tx, task, node, name);
+          if (mustBeNew) {
+            VolumeCopies.update(tx, copy, facts -> facts.withMustBeNew(true));
+          }
         }
       }
     }
@@ -141,6 +160,11 @@ public final class VolumeClaims {
 
   private static boolean isAt(State state, Volume copy, VolumeName name, Node node) {
     return Sites.of(state, copy, name.spec()).equals(Sites.of(node, name.spec(), name.scope()));
+  }
+
+  /** Returns the current records of a name whose files a node can mount. */
+  private static List<Volume> recordsAt(State state, VolumeName name, Node node) {
+    return current(state, name).stream().filter(copy -> isAt(state, copy, name, node)).toList();
   }
 
   private static @Nullable Node nodeOf(State state, Task task) {
@@ -193,14 +217,20 @@ public final class VolumeClaims {
     if (isLatest) {
       use(tx, task);
     }
-    for (VolumeName name : local == null ? List.<VolumeName>of() : VolumeName.of(tx, task)) {
+    for (VolumeName name : VolumeName.of(tx, task)) {
       Volume here =
           name.isFolder()
               ? null
               : tx.volume(VolumeId.of(name.scope(), name.on(node, null), node.id()));
       // A late report says nothing about a record that was made after the task was given up.
       if (here != null && since >= 0 && (isLatest || VolumeCopies.of(tx, here).since() <= since)) {
-        VolumeCopies.setCreated(tx, here);
+        if (VolumeCopies.of(tx, here).mustBeNew()) {
+          recordsAt(tx, name, node)
+              .forEach(copy -> VolumeCopies.update(tx, copy, facts -> facts.withMustBeNew(false)));
+        }
+        if (local != null) {
+          VolumeCopies.setCreated(tx, here);
+        }
       }
     }
   }
@@ -308,13 +338,7 @@ public final class VolumeClaims {
     Volume here = on(tx, name.scope(), name.on(node, null), node);
     if (here.claims().isEmpty()) {
       VolumeCopies.begin(
-          tx,
-          here,
-          name,
-          current(tx, name).stream()
-              .filter(copy -> isAt(tx, copy, name, node))
-              .findFirst()
-              .orElse(null));
+          tx, here, name, recordsAt(tx, name, node).stream().findFirst().orElse(null));
     }
     String left = own == null || task == null || isAt(tx, own, name, node) ? "" : own.hostname();
     Claim claim =

@@ -48,11 +48,16 @@ public final class VolumeCopies {
    * @param alias a record of another node for the same files, or null
    */
   static void begin(Transaction tx, Volume copy, VolumeName name, @Nullable Volume alias) {
+    List<Volume> others = VolumeClaims.current(tx, name);
+    boolean found =
+        others.isEmpty()
+            ? !UnrecordedVolumes.listing(tx).copiesOf(copy.scope(), copy.name()).isEmpty()
+            : of(tx, others.getFirst()).found();
     CopyFacts facts =
         alias == null
             ? CopyFacts.of(tx.revision(), tx.now()).withLabels(name.mounts().getFirst().labels())
             : of(tx, alias);
-    RECORDS.put(tx, copy.id(), facts);
+    RECORDS.put(tx, copy.id(), facts.withFound(found));
   }
 
   /** Records how a service mounts a copy. */
