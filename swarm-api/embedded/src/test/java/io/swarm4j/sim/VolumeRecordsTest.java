@@ -67,6 +67,48 @@ class VolumeRecordsTest extends VolumeFixture {
     assertThat(disk("w1")).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"global, volume", "global, folder", "replicas, volume", "replicas, folder"})
+  void aMachineThatJoinsAgainGetsNoSecondRecordOfAName(String mode, String storage) {
+    actAsOperator();
+    set("m1", Availability.DRAIN);
+    ServiceSpec spec = storage.equals("folder") ? mounting(DB, FOLDER) : DB;
+    String name = spec.task().container().mounts().getFirst().source() + "@w1";
+    boolean isGlobal = mode.equals("global");
+    create(isGlobal ? spec.withMode(new ServiceMode.Global()) : onePerNode(spec.withReplicas(2)));
+    removeNode("w1");
+
+    join("w1", Map.of());
+    if (!isGlobal) {
+      scale(3);
+    }
+    assertThat(hosts("db")).containsExactly("w2");
+    assertReported("db", "which a new node of that name has replaced", "accept " + name);
+
+    if (!isGlobal) {
+      scale(2);
+    }
+    if (storage.equals("folder")) {
+      user.volumes().accept(name, "w1");
+    } else {
+      user.volumes().release(name);
+    }
+    settle();
+    assertThat(hosts("db")).containsExactlyInAnyOrder("w1", "w2");
+    assertThat(user.volumes().get(name).claims()).hasSize(1);
+  }
+
+  @Test
+  void aMachineThatJoinsAgainTakesOverTheRecordOfACacheThatItLacks() {
+    create(preferring(DB).withMode(new ServiceMode.Global()));
+    removeNode("w1");
+
+    join("w1", Map.of());
+
+    assertThat(hosts("db")).containsExactlyInAnyOrderElementsOf(NODES);
+    assertThat(user.volumes().list()).hasSameSizeAs(NODES);
+  }
+
   @Test
   void readersJobsAndOtherServicesRunBesideTheVolume() {
     createOn("w1", DB);

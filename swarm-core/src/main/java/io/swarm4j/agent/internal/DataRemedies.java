@@ -2,6 +2,7 @@ package io.swarm4j.agent.internal;
 
 import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Volume;
 import java.util.List;
@@ -93,6 +94,18 @@ public final class DataRemedies {
             + " and run "
             + command("accept", copy.scope(), copy.qualifiedName() + " " + copy.hostname())
         : join;
+  }
+
+  public static String replaced(Volume copy) {
+    return where(copy) + ", which a new node of that name has replaced";
+  }
+
+  /** Returns the advice for a record whose node a new node with the same host name has replaced. */
+  public static String takeOver(Volume copy, NodeId successor) {
+    return "if the new node has the data, run "
+        + command("accept", copy.scope(), copy.qualifiedName() + " " + successor)
+        + ", or else "
+        + release(copy.scope(), copy.qualifiedName());
   }
 
   public static String formerCopy(String volume, String hostname) {

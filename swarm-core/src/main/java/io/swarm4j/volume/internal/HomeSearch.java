@@ -46,6 +46,9 @@ final class HomeSearch {
   /** The volumes that the slot's task will create. */
   private final List<VolumeName> fresh = new ArrayList<>();
 
+  /** The nodes that must take a record of their host name over before they can get another. */
+  private final Map<NodeId, Volume> successors = new LinkedHashMap<>();
+
   private @Nullable NodeId preferred;
   private @Nullable Set<NodeId> nodesOfOtherSlots;
 
@@ -64,6 +67,11 @@ final class HomeSearch {
         return undecided;
       }
     }
+    Home home = ofClassifiedNames();
+    return successors.isEmpty() || home.isUndecided() ? home : withoutSuccessors(home);
+  }
+
+  private Home ofClassifiedNames() {
     if (ties.isEmpty() && choices.isEmpty()) {
       return fresh.isEmpty() ? new Home(Home.Kind.FREE, null, preferred, "", "") : withFresh(null);
     }
@@ -99,6 +107,9 @@ final class HomeSearch {
             ? free(name, current)
             : onePerSite(current.isEmpty() ? existing(name) : current);
     if (copies.isEmpty()) {
+      current.forEach(copy ->
+          UnrecordedVolumes.successors(state, copy)
+              .forEach(node -> successors.put(node.id(), copy)));
       if (!name.isFolder()) {
         fresh.add(name);
       }
@@ -279,9 +290,7 @@ final class HomeSearch {
       return tied != null ? tied : new Home(Home.Kind.NEW, null, neighbors.preferred(), "", "");
     }
     List<Node> own =
-        (first.slot() instanceof SlotKey.OnNode(NodeId node)
-                ? Stream.ofNullable(state.node(node))
-                : state.nodes().stream())
+        candidates()
             .filter(node -> tied == null ? DataPolicies.allows(spec, node) : tied.admits(node.id()))
             .toList();
     if (own.isEmpty()) {
@@ -329,6 +338,32 @@ final class HomeSearch {
             + subject
             + " needs a node that all its services allow, and that has no other copy",
         "make such a node available, or " + DataRemedies.choose(first.scope(), subject));
+  }
+
+  /** Returns the nodes on which the slot could have a task, regardless of its constraints. */
+  private Stream<Node> candidates() {
+    return first.slot() instanceof SlotKey.OnNode(NodeId node)
+        ? Stream.ofNullable(state.node(node))
+        : state.nodes().stream();
+  }
+
+  /** Narrows a home to the nodes that are not among the {@link #successors}. */
+  private Home withoutSuccessors(Home home) {
+    List<NodeId> nodes =
+        candidates()
+            .filter(node -> DataPolicies.allows(spec, node) && home.admits(node.id()))
+            .map(Node::id)
+            .toList();
+    NodeId successor = nodes.stream().filter(successors::containsKey).findFirst().orElse(null);
+    Volume copy = successor == null ? null : successors.get(successor);
+    return successor == null || copy == null
+        ? home
+        : new Home(
+            home.kind() == Home.Kind.TIED ? Home.Kind.TIED : Home.Kind.NEW,
+            nodes.stream().filter(node -> !successors.containsKey(node)).toList(),
+            home.preferred(),
+            DataRemedies.replaced(copy),
+            DataRemedies.takeOver(copy, successor));
   }
 
   /** Returns the copies that a task would find in place of an empty volume. */

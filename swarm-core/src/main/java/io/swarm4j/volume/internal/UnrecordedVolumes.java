@@ -279,6 +279,21 @@ public final class UnrecordedVolumes {
         && !volume.name().contains(volume.home().toString());
   }
 
+  /**
+   * Returns the nodes that have replaced a record's down or removed node under its host name, and
+   * have no record of that volume. A second record on such a node would have the same {@linkplain
+   * Volume#qualifiedName name}.
+   */
+  static List<Node> successors(State state, Volume copy) {
+    return isAbandoned(state, copy)
+        ? state.nodes().stream()
+            .filter(node -> isSuccessor(state, node, copy))
+            .filter(
+                node -> VolumeClaims.on(state, copy.scope(), copy.name(), node).claims().isEmpty())
+            .toList()
+        : List.of();
+  }
+
   private static boolean isAbandoned(State state, Volume volume) {
     Node home = state.node(volume.home());
     return home == null

@@ -61,7 +61,8 @@ public final class VolumeAcceptance {
             .filter(copy -> !copy.claims().isEmpty())
             .toList();
     List<VolumeName> joining = withoutRecord(state, scope, name, node);
-    Volume source = named != null && !named.claims().isEmpty() ? named : null;
+    Volume replaced = VolumeClaims.replacedBy(state, current, node);
+    Volume source = named != null && !named.claims().isEmpty() ? named : replaced;
     if (source == null
         && !current.isEmpty()
         && current.stream().noneMatch(copy -> copy.home().equals(node.id()))
@@ -74,7 +75,12 @@ public final class VolumeAcceptance {
       source = null;
     }
     if (source != null) {
-      requireMovable(source, target);
+      if (replaced == null) {
+        requireMovable(source, target);
+      } else if (!replaced.id().equals(source.id())) {
+        throw new ConflictException(
+            DataRemedies.replaced(replaced) + "; " + DataRemedies.takeOver(replaced, node.id()));
+      }
       VolumeCatalog.requireUnused(state, source);
     } else if (joining.isEmpty() && target.claims().isEmpty()) {
       throw new NotFoundException(
@@ -181,7 +187,9 @@ public final class VolumeAcceptance {
   /** Ties the slots to the accepted copy. */
   public void carryOut(Transaction tx) {
     CopyFacts former = source != null ? VolumeCopies.of(tx, source) : VolumeCopies.of(tx, target);
-    if (source != null) {
+    if (source != null && VolumeClaims.replacedBy(tx, List.of(source), node) != null) {
+      VolumeClaims.moveHome(tx, source, node);
+    } else if (source != null) {
       Map<String, CopyFacts.Use> users =
           new TreeMap<>(target.claims().isEmpty() ? Map.of() : VolumeCopies.of(tx, target).users());
       users.putAll(former.users());
@@ -193,7 +201,10 @@ public final class VolumeAcceptance {
       VolumeCopies.update(tx, target, _ -> former.withUsers(users));
       VolumeClaims.removeClaims(tx, source, VolumeAcceptance::canMove);
     }
-    joining.forEach(name -> VolumeClaims.claim(tx, null, node, name));
+    List<Claim> present = VolumeClaims.on(tx, target.scope(), target.name(), node).claims();
+    joining.stream()
+        .filter(name -> !name.isPerNode() || present.stream().noneMatch(name::isOfService))
+        .forEach(name -> VolumeClaims.claim(tx, null, node, name));
     VolumeMarks.setFormerCopies(tx, target.scope(), target.name());
     VolumeMarks.forgetShared(tx, target.scope(), target.name());
     VolumeCopies.update(

@@ -335,6 +335,12 @@ public final class VolumeClaims {
     if (own != null && own.home().equals(node.id())) {
       return own;
     }
+    Volume replaced =
+        DataPolicies.isCache(tx, name) ? replacedBy(tx, current(tx, name), node) : null;
+    if (replaced != null) {
+      moveHome(tx, replaced, node); // A cache need not wait for the files of the former node.
+      return claim(tx, task, node, name);
+    }
     Volume here = on(tx, name.scope(), name.on(node, null), node);
     if (here.claims().isEmpty()) {
       VolumeCopies.begin(
@@ -355,6 +361,17 @@ public final class VolumeClaims {
       removeClaims(tx, own, name::isOfSlot);
     }
     return claimed;
+  }
+
+  /** Returns the record whose node the given node has replaced under its host name, or null. */
+  static @Nullable Volume replacedBy(State state, List<Volume> records, Node node) {
+    return records.stream()
+        .filter(copy ->
+            UnrecordedVolumes.successors(state, copy).stream()
+                .map(Node::id)
+                .anyMatch(node.id()::equals))
+        .findFirst()
+        .orElse(null);
   }
 
   /** Removes claims from a record. A record without claims stays as a former copy, if it is one. */
