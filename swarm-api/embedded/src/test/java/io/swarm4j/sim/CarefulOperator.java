@@ -17,6 +17,7 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.Volume;
 import io.swarm4j.sim.ConfirmedRows.Copy;
 import io.swarm4j.sim.ConfirmedRows.Flaw;
 import io.swarm4j.store.View;
@@ -26,6 +27,7 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +49,7 @@ final class CarefulOperator {
 
   private static final int MAX_REMEDIES = 25;
   private static final Pattern NAME = Pattern.compile("(?:volume|folder) (?:acme/)?([^ ,;]+)");
-  private static final Pattern SILENT = Pattern.compile("node (\\w+) has not ");
+  private static final Pattern SILENT = Pattern.compile("node (\\w+) has not reported");
   private static final Pattern MISSING = Pattern.compile("volume (\\S+) is missing on node (\\w+)");
   private static final Pattern SEVERAL =
       Pattern.compile("(?:volume|folder) (\\S+) is on the nodes ([\\w, ]+); choose a node's copy");
@@ -59,6 +61,8 @@ final class CarefulOperator {
       Pattern.compile(
           "nodes? (\\w+)[\\w, ]*, but volume (\\S+) is on (?:node|the nodes) (\\w+).* choose a node");
   private static final Pattern MOVE = Pattern.compile("accept .*?(\\S+)@(\\w+) NODE");
+  private static final Pattern REPLACED =
+      Pattern.compile("a new node of that name has replaced; .*accept .*?(\\S+)@(\\w+) ");
   private static final Pattern RIVAL = Pattern.compile("docker service rm (\\w+)");
   private static final Pattern CONSTRAINED = Pattern.compile("constraint \\S+ of service (\\w+)");
 
@@ -84,7 +88,17 @@ final class CarefulOperator {
       sim.pass(Duration.ofSeconds(Math.min(left, 10)));
       rows.tick();
       askDoctor();
+      requireDistinctNames();
     }
+  }
+
+  /** Checks that the operator can name each record by its volume and its machine. */
+  private void requireDistinctNames() {
+    Set<String> names = new HashSet<>();
+    sim.cluster().view().volumes().stream()
+        .map(Volume::qualifiedName)
+        .filter(name -> !names.add(name))
+        .forEach(name -> rows.found(Flaw.AMBIGUOUS_NAME, name));
   }
 
   /** Returns the tasks that should run and do not, other than those that await a dependency. */
@@ -192,6 +206,7 @@ final class CarefulOperator {
     Matcher apart = APART.matcher(message);
     Matcher unrecorded = APART_WITHOUT_RECORD.matcher(message);
     Matcher move = MOVE.matcher(message);
+    Matcher replaced = REPLACED.matcher(message);
     if (missing.find()) {
       Copy copy = new Copy(missing.group(1), missing.group(2));
       if (rows.exists(copy)) {
@@ -218,6 +233,13 @@ final class CarefulOperator {
         accept(copy, copy);
       } else {
         return false;
+      }
+    } else if (replaced.find()) {
+      Copy copy = new Copy(replaced.group(1), replaced.group(2));
+      if (rows.exists(copy)) {
+        accept(copy, copy);
+      } else {
+        release(copy);
       }
     } else if (rival.find()) {
       scope.services().remove(rival.group(1));
@@ -377,34 +399,44 @@ final class CarefulOperator {
   }
 
   /**
-   * Confirms a restore. The operator first starts the silent machines and inspects the volumes, but
-   * only those that {@code checkRestore} names.
+   * Confirms a restore. The operator first inspects the volumes, but only those that {@code
+   * checkRestore} names. Mostly the operator brings the silent machines back before that, and
+   * otherwise decides to do without their data.
    *
    * @param ofBackup the copies that were in use at the time of the backup
-   * @param hasShare whether a server keeps its data on shared storage
    */
-  void confirmRestore(Set<Copy> ofBackup, boolean hasShare) {
-    for (int i = 0; i < 5 && !findings(SILENT).isEmpty(); i++) {
-      findings(SILENT).forEach(sim.cluster()::powerOn);
-      pass(15);
-    }
-    if (hasShare) {
-      // The swarm does not say that a node still stops a server which the backup lacks.
-      pass(30);
+  void confirmRestore(Set<Copy> ofBackup) {
+    // Only a machine that answers can stop its tasks for an acceptance, or confirm its copy.
+    if (chance.withProbability(0.6) || !findings(NAME).isEmpty()) {
+      awaitMachines();
     }
     rows.restored(ofBackup);
     sim.cluster().note("the operator reads: " + sim.swarm().volumes().checkRestore());
+    List<String> silent = findings(SILENT);
     findings(NAME).forEach(this::chooseNewestCopies);
-    // Nodes do not report folders, so the operator must look for those that the backup lacks.
-    rows.inUse().stream()
-        .filter(Copy::isFolder)
-        .map(Copy::volume)
-        .distinct()
-        .filter(folder -> listed().stream().noneMatch(copy -> copy.volume().equals(folder)))
-        .forEach(this::chooseNewestCopies);
+    // The confirmation gives up the copies of which the swarm cannot know. Those are on the silent
+    // machines, or are folders that the backup lacks, because nodes do not report folders.
+    List<Copy> listed = listed();
+    Stream.concat(rows.inUse().stream(), silent.stream().flatMap(rows::volumesOn))
+        .filter(copy -> !listed.contains(copy))
+        .filter(copy ->
+            silent.contains(copy.machine())
+                || (copy.isFolder()
+                    && listed.stream().noneMatch(other -> other.volume().equals(copy.volume()))))
+        .forEach(rows::waive);
     rows.restoreConfirmed(ofBackup);
     sim.cluster().note("the restore is confirmed");
     sim.swarm().volumes().confirmRestore();
+  }
+
+  private void awaitMachines() {
+    for (int i = 0; i < 15 && !findings(SILENT).isEmpty(); i++) {
+      for (String machine : findings(SILENT)) {
+        sim.cluster().powerOn(machine);
+        sim.cluster().network().rejoin(List.of(machine), sim.cluster().machines());
+      }
+      pass(5);
+    }
   }
 
   private List<String> findings(Pattern subject) {

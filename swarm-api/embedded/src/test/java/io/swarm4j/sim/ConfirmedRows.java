@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Judges the data on the simulated disks. Each writing task appends rows to its volumes, and a row
@@ -55,6 +56,7 @@ final class ConfirmedRows {
     KILLED_WRITER,
     NEEDLESS_WAIT,
     REFUSED_REMEDY,
+    AMBIGUOUS_NAME,
     UNREPORTED_WAIT
   }
 
@@ -100,6 +102,9 @@ final class ConfirmedRows {
 
   /** The copies that the restored backup has lacked, until a task or an operator takes them. */
   private final Set<Copy> forgotten = new HashSet<>();
+
+  /** The volumes that a user has made on a machine, and that have never been the data. */
+  private final Set<Copy> handMade = new HashSet<>();
 
   private final Set<Copy> lost = new HashSet<>();
   private final Set<String> preferring = new HashSet<>();
@@ -201,6 +206,10 @@ final class ConfirmedRows {
               || (exists && (onePerNode || !spec.task().placement().constraints().isEmpty()))
               || (onePerNode && others.stream().allMatch(other -> isTaken(other, use.slot)));
       assigned.merge(use, mayTake, Boolean::logicalOr);
+      // By making a volume, a user offers it to a global service and as the first copy of its name.
+      if (handMade.contains(use.copy) && (spec.mode().isGlobal() || others.isEmpty())) {
+        chosen.add(use.copy);
+      }
     }
   }
 
@@ -352,6 +361,10 @@ final class ConfirmedRows {
     return cluster.machine(machine).disk.volumes;
   }
 
+  Stream<Copy> volumesOn(String machine) {
+    return disk(machine).keySet().stream().map(volume -> new Copy(volume.name(), machine));
+  }
+
   /** Returns the rows on the disk, of which a missing volume has none. */
   Set<Integer> content(Copy copy) {
     return copy.isFolder()
@@ -368,6 +381,14 @@ final class ConfirmedRows {
     }
   }
 
+  /** Copies the files of a volume to another machine, without the knowledge of the swarm. */
+  void copyByHand(Copy from, Copy to) {
+    if (!exists(to)) {
+      handMade.add(to);
+    }
+    write(to, content(from));
+  }
+
   /** Returns the copies for which any task has been assigned, unless they have been given up. */
   Set<Copy> inUse() {
     Set<Copy> copies = new LinkedHashSet<>(current.keySet());
@@ -376,9 +397,10 @@ final class ConfirmedRows {
     return copies;
   }
 
-  /** Checks whether a user would put old files back, because no task has used their place since. */
+  /** Checks whether a user would put old files back, because no task has run in their place. */
   boolean mayReturn(Copy copy, Set<Integer> files) {
-    return files.containsAll(rowsOf(copy)) && (!rowsOf(copy).isEmpty() || !inUse().contains(copy));
+    return files.containsAll(rowsOf(copy))
+        && (!rowsOf(copy).isEmpty() || !current.containsKey(copy));
   }
 
   /** Records that something other than the swarm has removed volumes from a machine. */
@@ -398,6 +420,7 @@ final class ConfirmedRows {
   void givenUp(Copy copy) {
     current.remove(copy);
     chosen.remove(copy);
+    handMade.remove(copy);
     homes.values().removeIf(copy::equals);
     assigned.keySet().removeIf(use -> use.copy.equals(copy));
   }
@@ -447,9 +470,7 @@ final class ConfirmedRows {
         .forEach(chosen::add);
     chosen.addAll(current.keySet());
     for (String machine : cluster.machines()) {
-      disk(machine).keySet().stream()
-          .filter(volume -> filled(volume.name()).isEmpty())
-          .forEach(volume -> chosen.add(new Copy(volume.name(), machine)));
+      volumesOn(machine).filter(copy -> filled(copy.volume).isEmpty()).forEach(chosen::add);
     }
   }
 

@@ -16,7 +16,6 @@ import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
-import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
@@ -196,8 +195,7 @@ final class DatabaseOperations implements AutoCloseable {
               .availability(node, any(List.of(Node.Availability.DRAIN, Node.Availability.PAUSE)));
       case POWER_CUT -> cluster.powerOff(node, false);
       case PARTITION -> {
-        cluster.note(node + " is separated from the manager");
-        cluster.network().partition(List.of(node), List.of("m1"));
+        cutOff(node);
         operator.pass(any(List.of(0, 30)));
       }
       case REJOIN -> removeAndJoinAgain(node);
@@ -436,6 +434,11 @@ final class DatabaseOperations implements AutoCloseable {
     }
   }
 
+  private void cutOff(String node) {
+    cluster.note(node + " is separated from the manager");
+    cluster.network().partition(List.of(node), List.of("m1"));
+  }
+
   private void heal() {
     cluster.network().heal();
     for (String node : WORKERS) {
@@ -446,16 +449,6 @@ final class DatabaseOperations implements AutoCloseable {
 
   /** Removes a node whose machine is off, and lets the machine join again with its disk. */
   private void removeAndJoinAgain(String node) {
-    // A slot with a record for each node would add one for the new node to that of the removed
-    // node.
-    // The checker, which names copies by their machines, could not tell the two apart.
-    if (maySpread
-        && (data.type() == Mount.MountType.BIND
-            || !rows.inUse().stream()
-                .filter(copy -> copy.machine().equals(node))
-                .allMatch(rows::exists))) {
-      return;
-    }
     cluster.powerOff(node, false);
     Map<Held, Set<Integer>> disk = rows.disk(node);
     cluster.join(cluster.submit(_ -> null));
@@ -469,11 +462,13 @@ final class DatabaseOperations implements AutoCloseable {
     backUp(); // The simulator cannot let a machine join a restored swarm that lacks its node.
   }
 
-  /** Reboots a machine without its volumes, or with those that it had before. */
+  /** Reboots a machine without its volumes, or brings them back with or without a reboot. */
   private void toggleDisk(String node) {
     operator.pass(1);
-    cluster.powerOff(node, false);
     Map<Held, Set<Integer>> returning = unmounted.remove(node);
+    if (returning == null || chance.withProbability(0.5)) {
+      cluster.powerOff(node, false);
+    }
     cluster.note("the disk of " + node + (returning == null ? " is missing" : " is back"));
     if (returning == null) {
       unmounted.put(node, new LinkedHashMap<>(rows.disk(node)));
@@ -488,11 +483,6 @@ final class DatabaseOperations implements AutoCloseable {
       });
     }
     cluster.powerOn(node);
-    if (returning != null) {
-      // The swarm can avoid a former copy only once its node has reported it.
-      cluster.network().heal();
-      operator.pass(10);
-    }
   }
 
   /** Prunes at the engine's own socket, where the swarm cannot prevent it. */
@@ -529,7 +519,6 @@ final class DatabaseOperations implements AutoCloseable {
     if (operator.listed().contains(to) || !cluster.running().contains(machine)) {
       return;
     }
-    Set<Integer> former = rows.exists(to) ? rows.content(to) : null;
     operator.withoutUsers(
         from.volume(),
         () -> {
@@ -537,19 +526,9 @@ final class DatabaseOperations implements AutoCloseable {
             return;
           }
           if (!rows.exists(to) || chance.withProbability(0.7)) {
-            rows.write(to, rows.content(from));
+            rows.copyByHand(from, to);
           }
-          try {
-            operator.accept(from, to);
-          } catch (SwarmException refused) {
-            // A slot with a record of its own would take the copy for data that it had before.
-            if (former == null) {
-              rows.disk(machine).keySet().removeIf(volume -> volume.name().equals(to.volume()));
-            } else {
-              rows.write(to, former);
-            }
-            throw refused;
-          }
+          operator.accept(from, to);
         });
   }
 
@@ -572,17 +551,20 @@ final class DatabaseOperations implements AutoCloseable {
   }
 
   private void restore() {
-    cluster.network().heal();
     if (chance.withProbability(0.5)) {
+      cluster.network().heal();
       WORKERS.forEach(cluster::powerOn);
     }
     operator.pass(10);
     if (chance.withProbability(0.5)) {
       cluster.powerOff(any(WORKERS), false);
     }
+    if (chance.withProbability(0.4)) {
+      cutOff(any(WORKERS));
+    }
     cluster.power().restore(backup);
     operator.pass(any(List.of(3, 15, 50)));
-    operator.confirmRestore(copiesOfBackup, !data.driverOptions().isEmpty());
+    operator.confirmRestore(copiesOfBackup);
   }
 
   @Override

@@ -12,7 +12,7 @@ enum RowsMode {
   SERVERS,
   /** Scaling, moves and releases while nodes or their disks are unavailable. */
   OUTAGES,
-  /** Restores that lose moves and releases, and during which machines are off. */
+  /** Restores that lose moves and releases, and during which machines are off or cut off. */
   RESTORES;
 
   /**
