@@ -8,7 +8,10 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.process.ProcessRuntime;
+import io.swarm4j.store.View;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -38,28 +41,64 @@ class WorkerVolumesTest {
         .start();
   }
 
-  @Test
-  void aRestartedWorkerRemovesNoVolumeBeforeItKnowsItsTasks() {
+  /** Lets a worker join a new swarm, and runs a service with the volume {@code data} on it. */
+  private static void startDatabase(SwarmNode manager, SwarmNode worker) {
     ServiceSpec db = ServiceSpec.of("db", "process").withConstraint("node.hostname==w1");
     ContainerSpec container =
         db.task()
             .container()
             .withCommand(List.of("sleep", "1000"))
             .withMounts(List.of(Mount.volume("data", "/data")));
+    manager.init();
+    worker.join(manager.joinToken(NodeRole.WORKER), manager.address());
+    manager.swarm().services().create(db.withTask(db.task().withContainer(container)));
+    awaitDatabase(manager);
+  }
+
+  private static void awaitDatabase(SwarmNode manager) {
+    var outcome = manager.swarm().services().await("db", Duration.ofSeconds(60));
+    assertThat(outcome.isConverged()).as("%s", outcome).isTrue();
+  }
+
+  private static boolean isVolumeMissing(View view) {
+    return view.tasks().stream()
+        .anyMatch(task -> task.status().err().startsWith("volume data is missing on node w1"));
+  }
+
+  private static EngineApi apiOf(SwarmNode node) {
+    return EngineApi.of(NodeSeat.of(node)).openTcp(new InetSocketAddress("127.0.0.1", 0)).start();
+  }
+
+  @Test
+  void removingOnlyAPartDoesNotGiveAMissingVolumeUp() throws IOException {
+    try (SwarmNode manager = node("m1");
+        SwarmNode worker = node("w1");
+        EngineApi api = apiOf(worker)) {
+      startDatabase(manager, worker);
+      manager.swarm().services().scale("db", 0);
+      awaitDatabase(manager);
+      Requests requests = new Requests(api.hosts().get(0));
+      Files.delete(Path.of(requests.get("/volumes/data").json().path("Mountpoint").asText()));
+
+      var ofPart = requests.send("DELETE", "/volumes/data.part-0123456789ab", "");
+      manager.swarm().services().scale("db", 1);
+
+      assertThat(ofPart.status()).isEqualTo(404);
+      assertThat(manager.swarm().await(WorkerVolumesTest::isVolumeMissing, Duration.ofSeconds(60)))
+          .isTrue();
+      assertThat(requests.send("DELETE", "/volumes/data", "").status()).isEqualTo(204);
+    }
+  }
+
+  @Test
+  void aRestartedWorkerRemovesNoVolumeBeforeItKnowsItsTasks() {
     try (SwarmNode manager = node("m1");
         SwarmNode worker = node("w1")) {
-      manager.init();
-      worker.join(manager.joinToken(NodeRole.WORKER), manager.address());
-      manager.swarm().services().create(db.withTask(db.task().withContainer(container)));
-      var outcome = manager.swarm().services().await("db", Duration.ofSeconds(60));
-      assertThat(outcome.isConverged()).as("%s", outcome).isTrue();
+      startDatabase(manager, worker);
     }
 
     try (SwarmNode worker = node("w1");
-        EngineApi api =
-            EngineApi.of(NodeSeat.of(worker))
-                .openTcp(new InetSocketAddress("127.0.0.1", 0))
-                .start()) {
+        EngineApi api = apiOf(worker)) {
       Requests requests = new Requests(api.hosts().get(0));
 
       var refused = requests.post(PRUNE_ALL, "");
