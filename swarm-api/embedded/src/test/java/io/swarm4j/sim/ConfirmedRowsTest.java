@@ -75,7 +75,8 @@ class ConfirmedRowsTest {
   @ParameterizedTest(name = "{0}, seed {1}: {2}")
   @CsvSource({
     "OPERATIONS, 90000046, a server yielded to the finished task of its own slot",
-    "OPERATIONS, 90002092, an invariant missed a release whose commit recorded the volume again"
+    "OPERATIONS, 90002092, an invariant missed a release whose commit recorded the volume again",
+    "OUTAGES, 91000052, a service resumed in a slot whose task awaited its removal on a down node"
   })
   void earlierFaultsStayFixed(RowsMode mode, int seed, String fault) {
     assertThat(mode.run(seed, 1).flaws()).as(fault).isEmpty();

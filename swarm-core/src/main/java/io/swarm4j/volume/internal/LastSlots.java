@@ -96,8 +96,9 @@ public final class LastSlots {
     if (slots.isEmpty()) {
       return;
     }
+    // Without a stop, the service would first reuse a slot that still has a task to remove.
     boolean onlyFirst =
-        slots.last() == 1
+        tx.slotsOf(service.id()).stream().allMatch(FIRST::equals)
             && VolumeIndex.claimedBy(tx, service.scope(), service.name()).stream()
                 .flatMap(volume -> volume.claims().stream())
                 .allMatch(
