@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * @param accepted the revision at which a user last accepted the copy, or 0
  * @param doubts the slot numbers whose data in this copy may not be current
  * @param presence what the node has last reported
+ * @param found whether any node already had a volume of this name when the name was first recorded
+ * @param mustBeNew whether a task has yet to create the volume, and must not use one that the node
+ *     has already. The first start and an acceptance end that condition
  * @param left what a move has left here, or null if this is no former copy of a move
  */
 @RecordBuilder
@@ -38,6 +41,8 @@ public record CopyFacts(
     Map<Integer, Doubt> doubts,
     List<TaskId> startedWithout,
     Presence presence,
+    boolean found,
+    boolean mustBeNew,
     @Nullable Left left)
     implements CopyFactsBuilder.With {
 
@@ -82,6 +87,8 @@ public record CopyFacts(
         Map.of(),
         List.of(),
         Presence.UNSEEN,
+        false,
+        false,
         null);
   }
 

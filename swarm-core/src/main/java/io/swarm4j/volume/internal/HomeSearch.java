@@ -46,6 +46,9 @@ final class HomeSearch {
   /** The volumes that the slot's task will create. */
   private final List<VolumeName> fresh = new ArrayList<>();
 
+  /** The nodes that must take a record of their host name over before they can get another. */
+  private final Map<NodeId, Volume> successors = new LinkedHashMap<>();
+
   private @Nullable NodeId preferred;
   private @Nullable Set<NodeId> nodesOfOtherSlots;
 
@@ -64,6 +67,11 @@ final class HomeSearch {
         return undecided;
       }
     }
+    Home home = ofClassifiedNames();
+    return successors.isEmpty() || home.isUndecided() ? home : withoutSuccessors(home);
+  }
+
+  private Home ofClassifiedNames() {
     if (ties.isEmpty() && choices.isEmpty()) {
       return fresh.isEmpty() ? new Home(Home.Kind.FREE, null, preferred, "", "") : withFresh(null);
     }
@@ -102,6 +110,9 @@ final class HomeSearch {
             ? free(name, current)
             : onePerSite(current.isEmpty() ? existing(name) : current);
     if (copies.isEmpty()) {
+      current.forEach(copy ->
+          UnrecordedVolumes.successors(state, copy)
+              .forEach(node -> successors.put(node.id(), copy)));
       if (!name.isFolder()) {
         fresh.add(name);
       }
@@ -132,13 +143,11 @@ final class HomeSearch {
     }
   }
 
-  /**
-   * Returns the volumes that nodes have without a record, unless a user has given such copies up.
-   */
+  /** Returns the volumes that nodes have without a record, if the slot may take such a volume. */
   private List<Volume> existing(VolumeName name) {
-    return VolumeMarks.hasFormerCopies(state, name.scope(), name.source())
-        ? List.of()
-        : unrecorded.copiesOf(name.scope(), name.source());
+    return VolumeClaims.mayTakeUnrecorded(state, name)
+        ? unrecorded.copiesOf(name.scope(), name.source())
+        : List.of();
   }
 
   /** Returns the copies that a slot with a record of its own may take. */
@@ -284,9 +293,7 @@ final class HomeSearch {
       return tied != null ? tied : new Home(Home.Kind.NEW, null, neighbors.preferred(), "", "");
     }
     List<Node> own =
-        (first.slot() instanceof SlotKey.OnNode(NodeId node)
-                ? Stream.ofNullable(state.node(node))
-                : state.nodes().stream())
+        candidates()
             .filter(node -> tied == null ? DataPolicies.allows(spec, node) : tied.admits(node.id()))
             .toList();
     if (own.isEmpty()) {
@@ -303,8 +310,8 @@ final class HomeSearch {
     if (usable.isEmpty()) {
       Volume copy = Objects.requireNonNull(former.get(common.getFirst().id()));
       return Home.undecided(
-          "node " + copy.hostname() + " has a former or released copy of volume " + copy.name(),
-          DataRemedies.acceptOrDelete(copy));
+          DataRemedies.formerCopy(copy.name(), copy.hostname()),
+          DataRemedies.acceptOrDelete(copy.scope(), copy.name(), copy.hostname()));
     }
     if (tied != null) {
       return new Home(Home.Kind.TIED, usable, tied.preferred(), tied.reason(), tied.remedy());
@@ -334,6 +341,32 @@ final class HomeSearch {
             + subject
             + " needs a node that all its services allow, and that has no other copy",
         "make such a node available, or " + DataRemedies.choose(first.scope(), subject));
+  }
+
+  /** Returns the nodes on which the slot could have a task, regardless of its constraints. */
+  private Stream<Node> candidates() {
+    return first.slot() instanceof SlotKey.OnNode(NodeId node)
+        ? Stream.ofNullable(state.node(node))
+        : state.nodes().stream();
+  }
+
+  /** Narrows a home to the nodes that are not among the {@link #successors}. */
+  private Home withoutSuccessors(Home home) {
+    List<NodeId> nodes =
+        candidates()
+            .filter(node -> DataPolicies.allows(spec, node) && home.admits(node.id()))
+            .map(Node::id)
+            .toList();
+    NodeId successor = nodes.stream().filter(successors::containsKey).findFirst().orElse(null);
+    Volume copy = successor == null ? null : successors.get(successor);
+    return successor == null || copy == null
+        ? home
+        : new Home(
+            home.kind() == Home.Kind.TIED ? Home.Kind.TIED : Home.Kind.NEW,
+            nodes.stream().filter(node -> !successors.containsKey(node)).toList(),
+            home.preferred(),
+            DataRemedies.replaced(copy),
+            DataRemedies.takeOver(copy, successor));
   }
 
   /** Returns the copies that a task would find in place of an empty volume. */
