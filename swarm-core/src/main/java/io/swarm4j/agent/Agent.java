@@ -557,6 +557,7 @@ public final class Agent implements AutoCloseable {
           mayWrite && run.mayClaimStorage() ? run.graceWithin(MAX_WAIT_FOR_WRITER) : Duration.ZERO;
       CompletionStage<?> removed = run.remove(grace);
       if (mayWrite) {
+        transfers.withdrawn(run, removed);
         holdBackWritersUntil(removed, grace.plus(MAX_WAIT_FOR_WRITER));
       }
       if (run.mayClaimStorage() && (unreported || !run.isOver() || !run.isAssigned())) {

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,9 @@ final class NodeTransfers {
 
   /** The streams that must end before a task stops, with whether each has paused the task. */
   private final Map<TaskRun, Map<TransferStream, Boolean>> bound = new LinkedHashMap<>();
+
+  /** The removals of the tasks that the leader has withdrawn while they could still write. */
+  private final Map<TaskRun, CompletableFuture<?>> withdrawn = new LinkedHashMap<>();
 
   private record Queued(FileRequest.OfVolume request, TransferStream stream) {}
 
@@ -139,9 +143,24 @@ final class NodeTransfers {
                   }
                 },
                 loop);
-    if (!first.stream().hasEnded()) {
-      begin(first.request(), volume, first.stream());
-    }
+    CompletableFuture<?>[] removals =
+        withdrawn.entrySet().stream()
+            .filter(each -> !each.getKey().isAssigned() || each.getKey().mounts(volume, false))
+            .map(Map.Entry::getValue)
+            .toArray(CompletableFuture[]::new);
+    Callbacks.thenRun(
+        CompletableFuture.allOf(removals),
+        () -> {
+          if (!first.stream().hasEnded()) {
+            begin(first.request(), volume, first.stream());
+          }
+        });
+  }
+
+  /** Delays the requests for the volumes of a task that the leader no longer knows. */
+  void withdrawn(TaskRun run, CompletionStage<?> removed) {
+    withdrawn.put(
+        run, removed.handleAsync((_, _) -> withdrawn.remove(run), loop).toCompletableFuture());
   }
 
   private void begin(FileRequest.OfVolume request, Held volume, TransferStream stream) {

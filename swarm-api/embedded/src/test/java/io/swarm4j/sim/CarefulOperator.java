@@ -60,9 +60,12 @@ final class CarefulOperator {
   private static final Pattern APART_WITHOUT_RECORD =
       Pattern.compile(
           "nodes? (\\w+)[\\w, ]*, but volume (\\S+) is on (?:node|the nodes) (\\w+).* choose a node");
-  private static final Pattern MOVE = Pattern.compile("accept .*?(\\S+)@(\\w+) NODE");
+  private static final Pattern MOVE =
+      Pattern.compile("volume (?:accept|move) .*?(\\S+)@(\\w+) NODE");
   private static final Pattern REPLACED =
       Pattern.compile("a new node of that name has replaced; .*accept .*?(\\S+)@(\\w+) ");
+  private static final Pattern UNFINISHED =
+      Pattern.compile("volume (\\S+) is being restored on node (\\w+); .* is not complete");
   private static final Pattern RIVAL = Pattern.compile("docker service rm (\\w+)");
   private static final Pattern CONSTRAINED = Pattern.compile("constraint \\S+ of service (\\w+)");
 
@@ -191,6 +194,17 @@ final class CarefulOperator {
     }
   }
 
+  /**
+   * Returns the machine of a volume's record, given its node's name or the id of a removed node.
+   */
+  private String machineOf(String volume, String node) {
+    return scope.volumes().list().stream()
+        .filter(each -> each.name().equals(volume) && each.home().toString().equals(node))
+        .map(Volume::hostname)
+        .findFirst()
+        .orElse(node);
+  }
+
   private static boolean isBehindOwnSlot(Task task) {
     return task.status().reason() instanceof Reason.AwaitingPredecessor;
   }
@@ -207,7 +221,10 @@ final class CarefulOperator {
     Matcher unrecorded = APART_WITHOUT_RECORD.matcher(message);
     Matcher move = MOVE.matcher(message);
     Matcher replaced = REPLACED.matcher(message);
-    if (missing.find()) {
+    Matcher unfinished = UNFINISHED.matcher(message);
+    if (unfinished.find()) {
+      release(new Copy(unfinished.group(1), machineOf(unfinished.group(1), unfinished.group(2))));
+    } else if (missing.find()) {
       Copy copy = new Copy(missing.group(1), missing.group(2));
       if (rows.exists(copy)) {
         return false;

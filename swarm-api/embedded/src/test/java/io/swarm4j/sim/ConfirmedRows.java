@@ -57,7 +57,9 @@ final class ConfirmedRows {
     NEEDLESS_WAIT,
     REFUSED_REMEDY,
     AMBIGUOUS_NAME,
-    UNREPORTED_WAIT
+    UNREPORTED_WAIT,
+    FAULTY_TRANSFER,
+    LEFTOVER
   }
 
   /** A volume or a bind folder on one machine. */
@@ -344,7 +346,7 @@ final class ConfirmedRows {
         .toList();
   }
 
-  private Set<Integer> rowsOf(Copy copy) {
+  Set<Integer> rowsOf(Copy copy) {
     return current.getOrDefault(copy, Set.of());
   }
 
@@ -449,6 +451,12 @@ final class ConfirmedRows {
       givenUp(from);
     }
     accepted(to);
+  }
+
+  /** Records that a copy must have the rows of an archive, although its disk lacks them so far. */
+  void replaced(Copy copy, Set<Integer> rows) {
+    current.put(copy, new TreeSet<>(rows));
+    lost.add(copy);
   }
 
   /** Records a restore, after which nobody can warn of rows that no disk has any more. */

@@ -73,13 +73,15 @@ final class DatabaseOperations implements AutoCloseable {
     MOVE,
     GIVE_UP,
     NEW_LEADER,
-    RESTORE
+    RESTORE,
+    TRANSFER
   }
 
   final SimulatedSwarm sim;
   final ConfirmedRows rows;
   final CarefulOperator operator;
 
+  private final FaultyTransfers transfers;
   private final RowsMode mode;
   private final SimulatedCluster cluster;
   private final Chance chance;
@@ -97,8 +99,7 @@ final class DatabaseOperations implements AutoCloseable {
 
   DatabaseOperations(RowsMode mode, long seed, int keptTrace) {
     this.mode = mode;
-    chance =
-        Chance.seeded(seed * RowsMode.values().length + List.of(RowsMode.values()).indexOf(mode));
+    chance = Chance.seeded(seed * 4 + List.of(RowsMode.values()).indexOf(mode));
     SimulatedImage slow = SimulatedImage.INSTANT.withStopDelay(Duration.ofSeconds(6));
     sim =
         SimulatedSwarm.builder()
@@ -118,6 +119,7 @@ final class DatabaseOperations implements AutoCloseable {
     maySpread = chance.withProbability(0.4);
     rows = new ConfirmedRows(sim, scope);
     operator = new CarefulOperator(sim, scope, rows, chance);
+    transfers = new FaultyTransfers(sim, scope, rows, operator, chance);
   }
 
   private Mount anyStorage() {
@@ -142,8 +144,9 @@ final class DatabaseOperations implements AutoCloseable {
       if (chance.withProbability(i == 0 ? 0.8 : 0.1)) {
         backUp();
       }
-      Step step = any(chance.withProbability(0.5) ? mode.favored() : List.of(Step.values()));
+      Step step = any(chance.withProbability(0.5) ? mode.favored() : mode.steps());
       cluster.note("step " + step);
+      transfers.mayLoseTrack |= List.of(Step.REJOIN, Step.TOGGLE_DISK, Step.RESTORE).contains(step);
       try {
         carryOut(step, any(WORKERS));
       } catch (ConflictException | NotFoundException | UnavailableException refused) {
@@ -154,10 +157,12 @@ final class DatabaseOperations implements AutoCloseable {
       }
     }
     if (rows.flaws.isEmpty()) {
+      transfers.stopFaults();
       List.copyOf(unmounted.keySet()).forEach(this::toggleDisk);
       heal();
       operator.pass(30);
       operator.endWaits();
+      transfers.requireNoLeftovers();
     }
   }
 
@@ -206,6 +211,7 @@ final class DatabaseOperations implements AutoCloseable {
       case GIVE_UP -> giveUp();
       case NEW_LEADER -> cluster.deposeLeader();
       case RESTORE -> restore();
+      case TRANSFER -> transfers.carryOutAny(anyCopy(), node, this::backUp);
     }
   }
 

@@ -3,6 +3,7 @@ package io.swarm4j.sim;
 import io.swarm4j.sim.DatabaseOperations.Step;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The modes of the randomized checker of volumes, each of which favors some of the operations. */
 enum RowsMode {
@@ -13,7 +14,9 @@ enum RowsMode {
   /** Scaling, moves and releases while nodes or their disks are unavailable. */
   OUTAGES,
   /** Restores that lose moves and releases, and during which machines are off or cut off. */
-  RESTORES;
+  RESTORES,
+  /** Moves, archives and restores of volumes, with a fault at any of their steps. */
+  TRANSFERS;
 
   /**
    * The result of one run.
@@ -24,10 +27,18 @@ enum RowsMode {
    */
   record Result(List<String> flaws, List<String> trace, int startsOnData, int remedies) {}
 
+  /** Returns all operations of this mode. */
+  List<Step> steps() {
+    return Stream.of(Step.values())
+        .filter(step -> this == TRANSFERS || step.compareTo(Step.TRANSFER) < 0)
+        .toList();
+  }
+
   /** Returns the operations from which half of the steps are drawn. */
   List<Step> favored() {
     return switch (this) {
-      case OPERATIONS -> List.of(Step.values());
+      case OPERATIONS -> steps();
+      case TRANSFERS -> List.of(Step.TRANSFER, Step.TRANSFER, Step.TRANSFER, Step.HEAL);
       case SERVERS ->
           List.of(Step.SCALE, Step.RECREATE, Step.RENAME, Step.UPDATE, Step.PARTITION, Step.HEAL);
       case OUTAGES ->

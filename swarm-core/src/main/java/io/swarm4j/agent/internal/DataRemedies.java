@@ -74,14 +74,14 @@ public final class DataRemedies {
       return copying + choose(copy);
     }
     String target = copy.qualifiedName() + " NODE";
-    return (EngineVolumeNames.isFolder(copy.name())
-            ? "stop the tasks that use it and then "
-                + copying
-                + "run "
-                + command("accept", copy.scope(), target)
-            : "move the volume with "
-                + command("move", copy.scope(), target)
-                + " or, if its node is lost, restore an archive with swarm4j volume restore --node")
+    boolean isFolder = EngineVolumeNames.isFolder(copy.name());
+    return (isFolder
+            ? ""
+            : "move the volume with " + command("move", copy.scope(), target) + ", or ")
+        + "stop the tasks that use it and then "
+        + (isFolder
+            ? copying + "run " + command("accept", copy.scope(), target)
+            : "restore an archive with swarm4j volume restore --node")
         + ", or "
         + release(copy.scope(), copy.qualifiedName());
   }
