@@ -4,6 +4,8 @@ import static org.junit.platform.commons.support.ReflectionSupport.invokeMethod;
 
 import io.swarm4j.agent.Volumes.Held;
 import io.swarm4j.agent.internal.CopyFacts;
+import io.swarm4j.agent.internal.FileRequest;
+import io.swarm4j.agent.internal.VolumeStorage;
 import io.swarm4j.internal.jobs.CallQueue;
 import io.swarm4j.internal.workers.WorkerPauses;
 import io.swarm4j.model.Attachment;
@@ -55,6 +57,8 @@ import io.swarm4j.volume.internal.UnrecordedVolumes;
 import io.swarm4j.volume.internal.VolumeCopies;
 import io.swarm4j.volume.internal.VolumeMarks;
 import io.swarm4j.volume.internal.VolumeProbes;
+import io.swarm4j.volume.internal.VolumeTransfer;
+import io.swarm4j.volume.internal.VolumeTransfers;
 import io.swarm4j.write.internal.RequestReceipts;
 import java.lang.reflect.Constructor;
 import java.time.Duration;
@@ -159,6 +163,23 @@ final class SampleRecords {
     call(VolumeCopies.class, "update", tx, first, change);
     call(VolumeProbes.class, "ask", tx, NODE, new Held(TENANT, "data"));
 
+    VolumeStorage.Name moved = new VolumeStorage.Name("acme", TENANT, "files");
+    FileRequest.Target target =
+        new FileRequest.Target(
+            new FileRequest.Place(moved, "", "app", false), "0123456789ab", false, "3f9a");
+    VolumeTransfers.put(
+        tx,
+        new VolumeTransfer(
+            target.transfer(),
+            NODE,
+            new NodeId(0, 5),
+            List.of(NODE),
+            List.of(target),
+            7,
+            VolumeTransfer.Phase.UNDOING,
+            512,
+            "",
+            new VolumeTransfer.Failure(true, "lost")));
     for (String name : List.of("old", "older")) {
       JoinOrder.follow(tx, new Change(null, volume(name, new NodeId(0, 5))));
     }

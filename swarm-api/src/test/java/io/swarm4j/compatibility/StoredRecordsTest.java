@@ -141,7 +141,8 @@ class StoredRecordsTest {
     "server-claim, CorruptDataException",
     "queue., CorruptDataException",
     "volume-copy, CorruptDataException",
-    "volume-probe, CorruptDataException"
+    "volume-probe, CorruptDataException",
+    "volume-transfer, CorruptDataException"
   })
   void theErrorForADamagedValueNamesTheKindAndTheKey(String name, String exception) {
     RecordKind<?> kind =

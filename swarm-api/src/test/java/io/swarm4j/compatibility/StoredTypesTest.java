@@ -14,6 +14,7 @@ import io.swarm4j.store.internal.QueuedRequest;
 import io.swarm4j.volume.internal.LastSlots;
 import io.swarm4j.volume.internal.ServerClaims;
 import io.swarm4j.volume.internal.VolumeProbes;
+import io.swarm4j.volume.internal.VolumeTransfer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;
@@ -46,6 +47,8 @@ class StoredTypesTest {
       Map.of(
           "CopyFacts.found",
           "An older leader chooses between copies by its own rules.",
+          "CopyFacts.left",
+          "Only a move sets it, which needs level 13.",
           "CopyFacts.mustBeNew",
           "An older node uses a volume that it has, as it did before.",
           "LostRevisions.unreported",
@@ -73,6 +76,7 @@ class StoredTypesTest {
     roots.put("record.lost-revisions", LostRevisions.class);
     roots.put("record.queued-request", QueuedRequest.class);
     roots.put("record.volume-probe", VolumeProbes.Question.class);
+    roots.put("record.volume-transfer", VolumeTransfer.class);
     roots.put("record.server-claim", ServerClaims.Claim.class);
     roots.put("volume.data-use", DataUse.class);
     roots.put("volume.needs", VolumeNeeds.class);

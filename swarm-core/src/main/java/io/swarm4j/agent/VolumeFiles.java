@@ -15,10 +15,12 @@ import io.swarm4j.archive.internal.TarEntry;
 import io.swarm4j.archive.internal.TarReader;
 import io.swarm4j.archive.internal.TarWriter;
 import io.swarm4j.model.NotFoundException;
+import io.swarm4j.time.Chance;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -177,7 +179,7 @@ record VolumeFiles(VolumeStorage storage, Name volume) {
       storage.create(
           ballast.volume,
           labelled(new Layout(Map.of(), List.of(), ""), target),
-          sink -> sink.add(file.withSize(missing.get()), new Filler()));
+          sink -> sink.add(file.withSize(missing.get()), new Filler(missing.get())));
     } catch (IOException full) {
       throw new IOException(
           "a restore needs room for the archive's files twice: " + full.getMessage(), full);
@@ -185,16 +187,29 @@ record VolumeFiles(VolumeStorage storage, Name volume) {
     ballast.delete();
   }
 
-  /** An endless stream that leaves the bytes of its reader's buffer as they are. */
+  /** A number of bytes that no file system can compress. */
   private static final class Filler extends InputStream {
+    private final Chance chance = Chance.seeded(0);
+    private long left;
+
+    Filler(long size) {
+      left = size;
+    }
+
     @Override
     public int read() {
-      return 0;
+      return read(new byte[1], 0, 1) < 0 ? -1 : 0;
     }
 
     @Override
     public int read(byte[] into, int offset, int length) {
-      return length;
+      int count = (int) Math.min(length, left);
+      left -= count;
+      ByteBuffer bytes = ByteBuffer.wrap(into, offset, count);
+      while (bytes.remaining() >= Long.BYTES) {
+        bytes.putLong(chance.nextLong());
+      }
+      return count == 0 && length > 0 ? -1 : count;
     }
   }
 

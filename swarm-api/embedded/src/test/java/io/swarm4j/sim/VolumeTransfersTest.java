@@ -266,6 +266,8 @@ class VolumeTransfersTest extends VolumeFixture {
     assertThatThrownBy(() -> user.volumes().restore("data", new ByteArrayInputStream(tar, 0, 1500)))
         .hasMessageContaining("truncated");
     assertThat(disk("w1").get(data)).contains(4);
+    scale(1);
+    user.services().scale("db", 0);
     user.volumes().restore("data", new ByteArrayInputStream(tar));
 
     settle();
@@ -365,6 +367,8 @@ class VolumeTransfersTest extends VolumeFixture {
     assertThat(nodes.drainProgress("w1").orElseThrow().toString())
         .contains("volume acme/data stays on the node", "volume acme/files stays on the node");
     nodes.drainWithVolumes("w1", Duration.ofHours(1));
+    sim.pass(Duration.ofSeconds(2));
+    assertThat(nodes.explain("w1").toString()).contains("is moving to node");
 
     assertThat(nodes.awaitDrained("w1", Duration.ofMinutes(1))).isTrue();
     assertThat(current()).hasSize(2).noneMatch(name -> name.endsWith("@w1"));

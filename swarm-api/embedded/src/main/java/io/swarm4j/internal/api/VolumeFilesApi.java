@@ -26,7 +26,6 @@ import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.Actor;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
-import io.swarm4j.store.View;
 import io.swarm4j.store.internal.VolumeIndex;
 import io.swarm4j.stream.AccessPolicy.Access;
 import io.swarm4j.stream.AccessPolicy.Action;
@@ -58,7 +57,8 @@ import org.jspecify.annotations.Nullable;
  */
 record VolumeFilesApi(Host host, boolean isOperator, String volume) {
   /**
-   * How long a call waits for an earlier deletion on the target, or for a swarm without a leader.
+   * How long a call waits for stopping tasks, for an earlier deletion on the target, or for a swarm
+   * without a leader.
    */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -111,8 +111,24 @@ record VolumeFilesApi(Host host, boolean isOperator, String volume) {
     return new Named(plans, copy.name(), copy);
   }
 
+  /** Finds the volume, once the tasks that were told to stop using it have ended. */
+  private Named findAtRest() {
+    Volume copy = find(host.view(), volume).copy();
+    if (copy != null) {
+      host.whole()
+          .watches()
+          .await(
+              view -> {
+                List<Task> users = VolumeCatalog.users(view, copy);
+                return users.isEmpty() || users.stream().anyMatch(Task::isDesiredAlive);
+              },
+              PATIENCE);
+    }
+    return find(host.view(), volume);
+  }
+
   InputStream archive(boolean pauses) {
-    Named named = find(host.view(), volume);
+    Named named = findAtRest();
     Volume copy = named.recorded();
     State state = named.plans().state();
     FileRequest request = new FileRequest.Export(named.plans().place(copy.name(), copy), pauses);
@@ -137,8 +153,7 @@ record VolumeFilesApi(Host host, boolean isOperator, String volume) {
 
   CompletionStage<@Nullable Void> move(String node, LongConsumer progress) {
     requireOperator();
-    View view = host.view();
-    Named named = find(view, volume);
+    Named named = find(host.view(), volume);
     Node to = Lookup.TO_CHANGE.node(named.plans().state(), node);
     Consumer<@Nullable Throwable> ended = admit(Action.MOVE_VOLUME, named, to.hostname());
     CompletionStage<@Nullable Void> done =
@@ -161,12 +176,10 @@ record VolumeFilesApi(Host host, boolean isOperator, String volume) {
   }
 
   void restore(@Nullable String node, InputStream tar) {
-    UpdateCall.refuseBlocking();
     if (node != null) {
       requireOperator();
     }
-    View view = host.view();
-    Named named = find(view, volume);
+    Named named = findAtRest();
     Node to = node == null ? home(named) : Lookup.TO_CHANGE.node(named.plans().state(), node);
     Consumer<@Nullable Throwable> ended = admit(Action.RESTORE_VOLUME, named, to.hostname());
     try {
@@ -178,7 +191,10 @@ record VolumeFilesApi(Host host, boolean isOperator, String volume) {
               restore.targets().getFirst(), named.plans().labels(named.name(), named.copy()));
       try {
         ArchiveStream.upload(host, to.id(), request, tar::transferTo);
-      } catch (SwarmException _) {
+      } catch (SwarmException failure) {
+        if (Thread.currentThread().isInterrupted()) {
+          throw failure;
+        }
         // The leader's outcome says why the stream has ended, and whether it has committed first.
 
       } catch (UncheckedIOException unreadable) {

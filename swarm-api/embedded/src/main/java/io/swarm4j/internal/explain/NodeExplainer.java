@@ -12,7 +12,10 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.RestartNotice;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.TransferPlans;
+import io.swarm4j.volume.internal.VolumeFindings;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +53,9 @@ public record NodeExplainer(
     for (LeavingTask task : leaving) {
       problems.add(problem(node, task.toString()));
     }
+    List<String> volumes =
+        node.drain() == null ? List.of() : VolumeFindings.ofDrain(Confinement.whole(view), node);
+    volumes.forEach(text -> problems.add(problem(node, text)));
     if (!node.trouble().isEmpty()) {
       problems.add(problem(node, node.trouble()));
     }
@@ -74,6 +80,8 @@ public record NodeExplainer(
       since = drain.since();
     } else if (!leaving.isEmpty()) {
       doing = Sentences.tasks(leaving.size()) + " moving to other nodes";
+    } else if (!volumes.isEmpty() && TransferPlans.isEmptied(node)) {
+      doing = "its volumes are moving to other nodes";
     } else {
       standing = Standing.REACHED;
       doing = "nothing is left to do";
