@@ -474,6 +474,14 @@ final class ConfirmedRows {
     }
   }
 
+  /**
+   * Records that an operator has confirmed a restore while the disk with a copy was missing, and
+   * the backup lacked the volume. The swarm cannot know whether that copy was given up.
+   */
+  void hiddenDuringRestore(Copy copy) {
+    chosen.add(copy);
+  }
+
   void found(Flaw flaw, String what) {
     cluster.note(flaw + ": " + what);
     flaws.putIfAbsent(flaw, what + " at " + sim.elapsed());

@@ -564,7 +564,12 @@ final class DatabaseOperations implements AutoCloseable {
     }
     cluster.power().restore(backup);
     operator.pass(any(List.of(3, 15, 50)));
+    List<String> known = operator.listed().stream().map(Copy::volume).toList();
     operator.confirmRestore(copiesOfBackup);
+    unmounted.forEach((node, disk) ->
+        disk.keySet().stream()
+            .filter(volume -> !known.contains(volume.name()))
+            .forEach(volume -> rows.hiddenDuringRestore(new Copy(volume.name(), node))));
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.LostRevisions;
 import io.swarm4j.store.internal.RecordFormat;
 import io.swarm4j.store.internal.RecordKind;
 import io.swarm4j.store.internal.VolumeIndex;
@@ -112,8 +113,13 @@ public final class UnrecordedVolumes {
 
   /**
    * Returns the volumes that tasks may have created, still empty, before they were told to start.
+   * There are none after a restore, because such a task may have started since the backup.
    */
   private static Set<Held> ofPreparedTasks(State state, NodeId node) {
+    LostRevisions lost = LostRevisions.of(state);
+    if (lost.unconfirmed() || lost.unreported().contains(node)) {
+      return Set.of();
+    }
     return state.tasksOn(node).stream()
         .filter(task ->
             task.desiredState() == TaskState.READY && !task.state().isBefore(TaskState.ASSIGNED))
