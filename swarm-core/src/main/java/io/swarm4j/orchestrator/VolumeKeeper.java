@@ -230,12 +230,13 @@ final class VolumeKeeper implements Reconciler {
     if (home.admits(node)) {
       VolumeClaims.bind(tx, task);
     }
-    // A change of the constraints replaces no task whose node satisfies the new ones.
+    // A change of the constraints replaces no task whose node satisfies the new ones. Such a task
+    // must not keep waiting for a reason that only its former constraints have.
     boolean mayLeave =
         !home.isUndecided()
             || (!OutdatedTasks.isOutdated(tx, service, task)
                 && !Home.of(tx, service, service.forSlot(task.slot()).spec(), task.slot())
-                    .isUndecided());
+                    .equals(home));
     boolean misplaced = !home.admits(node) && mayLeave;
     if (task.slot() instanceof SlotKey.Numbered
         && (misplaced || (!node.equals(home.onlyNode()) && isStuck(tx, task)))) {
