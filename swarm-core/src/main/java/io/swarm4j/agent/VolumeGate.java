@@ -263,7 +263,11 @@ final class VolumeGate {
     return agent.volumes().records().mustExist(key(volume));
   }
 
-  /** Looks for volumes through the container, or else in a new list of the runtime. */
+  /**
+   * Looks for volumes through the container, or else in a new list of the runtime. A list shows
+   * only which volumes are absent. Any other may be shared, or the runtime may have made it for
+   * this task.
+   */
   private CompletionStage<Map<String, Location>> locate(List<String> names) {
     Map<String, CompletableFuture<Location>> answers = new LinkedHashMap<>();
     for (String name : names) {
@@ -289,9 +293,9 @@ final class VolumeGate {
           answers.forEach((name, answer) ->
               found.put(
                   name,
-                  answer.join() != Location.UNKNOWN || agent.volumes().isUnlisted()
+                  answer.join() != Location.UNKNOWN
                       ? answer.join()
-                      : agent.volumes().holds(key(name)) ? Location.LOCAL : Location.ABSENT));
+                      : agent.volumes().holds(key(name)) ? Location.UNKNOWN : Location.ABSENT));
           return found;
         });
   }

@@ -106,11 +106,6 @@ final class VolumeInventory {
         || (held != null && held.contains(volume));
   }
 
-  /** Checks whether the runtime cannot list its volumes. */
-  boolean isUnlisted() {
-    return unlisted;
-  }
-
   /** Takes over the leader's manifest. */
   void receive(VolumeManifest manifest) {
     records.receive(manifest);
