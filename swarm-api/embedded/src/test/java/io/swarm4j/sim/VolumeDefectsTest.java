@@ -35,6 +35,17 @@ class VolumeDefectsTest extends DefectsContract {
                   "volume.internal.UnrecordedVolumes",
                   "successors.size() == 1 && isAbandoned(tx, volume)",
                   "false"),
+          named("a node takes a returned copy for a new volume", 44)
+              .edit("agent.VolumeGate", "located.get(name) == Location.LOCAL", "false"),
+          named("a replica takes a copy that was made by hand", 40)
+              .edit("volume.internal.VolumeClaims", "VolumeCopies.of(state, copy).found()", "true"),
+          named("a rejoined machine gets a second record of a name", 38)
+              .edit("volume.internal.HomeSearch", "successors.isEmpty() ||", "true ||"),
+          named("a restore hides the volume of a prepared task", 91000356)
+              .edit(
+                  "volume.internal.UnrecordedVolumes",
+                  "lost.unconfirmed() || lost.unreported().contains(node)",
+                  "false"),
           named("a remedy omits that the volume must be unused", 6)
               .edit("agent.internal.DataRemedies", "stop the tasks that use it and then", ""));
 
@@ -55,6 +66,8 @@ class VolumeDefectsTest extends DefectsContract {
                   "volume.internal.ServerClaims",
                   "String site = data.shared() ? \"\" :",
                   "String site ="),
+          named("a server on a share ignores a node that is silent after a restore", 24)
+              .edit("orchestrator.ServerGate", "claim.unreportedNode(tx) != null", "false"),
           named("a withdrawn writer is killed", 15)
               .edit("agent.Agent", "run.graceWithin(MAX_WAIT_FOR_WRITER)", "Duration.ZERO"),
           named("the doctor overlooks a waiting replica", 16)
@@ -72,6 +85,11 @@ class VolumeDefectsTest extends DefectsContract {
                   "former.clear(); if (former.isEmpty() && reserved"),
           named("a service resumes in an outdated slot", 215)
               .edit("volume.internal.LastSlots", ": List.copyOf(stop.slots())", ": List.of()"),
+          named("a service resumes in a slot that is being removed", 91000052)
+              .edit(
+                  "volume.internal.LastSlots",
+                  "tx.slotsOf(service.id()).stream().allMatch(FIRST::equals)",
+                  "slots.last() == 1"),
           named("a scale-down keeps the youngest data", 20)
               .edit(
                   "orchestrator.ReplicatedServices",
