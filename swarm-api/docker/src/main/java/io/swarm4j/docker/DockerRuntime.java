@@ -10,6 +10,7 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.Volumes;
 import io.swarm4j.agent.internal.VolumeSites;
+import io.swarm4j.agent.internal.VolumeStorage;
 import io.swarm4j.docker.internal.client.BlockingRetries;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineDescription;
@@ -30,6 +31,7 @@ import io.swarm4j.docker.internal.server.ContainerNetworks;
 import io.swarm4j.docker.internal.server.ContainerRemovals;
 import io.swarm4j.docker.internal.server.EngineAudit;
 import io.swarm4j.docker.internal.server.EngineSites;
+import io.swarm4j.docker.internal.server.EngineVolumeStorage;
 import io.swarm4j.docker.internal.server.EngineVolumes;
 import io.swarm4j.docker.internal.server.ManagedContainers;
 import io.swarm4j.docker.internal.server.NamedNetworking;
@@ -44,6 +46,7 @@ import io.swarm4j.docker.internal.server.SwarmOnEngine;
 import io.swarm4j.docker.internal.server.TaskFiles;
 import io.swarm4j.docker.internal.server.TransientObjects;
 import io.swarm4j.docker.internal.server.UnnamedVolumes;
+import io.swarm4j.docker.internal.server.VolumeHelpers;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
@@ -100,7 +103,7 @@ import org.slf4j.LoggerFactory;
  * containers. Lifecycle steps are ordered on the runtime's own loop, and calls to the engine run on
  * worker threads. See {@code docs/containers.md} in the manual.
  */
-public final class DockerRuntime implements Runtime {
+public final class DockerRuntime implements Runtime, VolumeStorage.Provider {
   private static final Logger LOG = LoggerFactory.getLogger(DockerRuntime.class);
   private static final Duration DISK_CHECK = Duration.ofSeconds(15);
   private static final Duration AUDIT_LIMIT = Duration.ofSeconds(15);
@@ -127,6 +130,8 @@ public final class DockerRuntime implements Runtime {
   private final RetryQueue removalCalls;
   private final ServerTools server;
   private final ManagedContainers managed;
+  private final VolumeHelpers volumeHelpers;
+  private final VolumeStorage storage;
   private final @Nullable TransientObjects transients;
 
   private final AtomicBoolean collecting = new AtomicBoolean();
@@ -167,7 +172,8 @@ public final class DockerRuntime implements Runtime {
     this.signals = newRetryQueue(builder);
     this.inspections = newRetryQueue(builder);
     this.removalCalls = newRetryQueue(builder);
-    UnnamedVolumes unnamed = new UnnamedVolumes(tools, swarm);
+    this.volumeHelpers = new VolumeHelpers(tools, owner, labels);
+    UnnamedVolumes unnamed = new UnnamedVolumes(tools, swarm, volumeHelpers);
     this.server =
         new ServerTools(
             tools,
@@ -191,6 +197,7 @@ public final class DockerRuntime implements Runtime {
             networks,
             startFailures,
             Map.copyOf(builder.callbacks));
+    this.storage = new EngineVolumeStorage(tools, volumeHelpers, server.owned()::isOwn);
     this.managed = new ManagedContainers(server, swarm);
     this.collector =
         builder.imageLimits == null
@@ -279,6 +286,11 @@ public final class DockerRuntime implements Runtime {
   @Override
   public CompletionStage<List<Volumes.Held>> heldVolumes() {
     return work.call(() -> EngineVolumes.held(engine));
+  }
+
+  @Override
+  public List<VolumeStorage> storages(String image, boolean ofProject) {
+    return List.of(storage);
   }
 
   @Override
@@ -453,6 +465,7 @@ public final class DockerRuntime implements Runtime {
       Optional.ofNullable(server.kernel()).ifPresent(KernelNetworking::networksChanged);
       Stream.of(signals, inspections, removalCalls).forEach(RetryQueue::tryNow);
       managed.pollAll();
+      work.execute(volumeHelpers::removeLeftovers);
     }
   }
 

@@ -1,21 +1,27 @@
 package io.swarm4j.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.agent.internal.VolumeStorage;
+import io.swarm4j.archive.internal.TarEntry;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Reason;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.DockerHosts.Host;
 import io.swarm4j.testing.TestTask;
 import io.swarm4j.time.RealTime;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Order;
@@ -109,5 +115,29 @@ class FullDiskTest {
       await(runtime.create(TestTask.of(ContainerSpec.of("swarm4j/customer")).context()).start());
     }
     assertThat(host.docker("ps", "-aq")).isEmpty();
+  }
+
+  @Test
+  void volumeThatDoesNotFitFailsWithTheEnginesErrorAndCanBeDeleted() throws IOException {
+    Host host = HOSTS.host(0);
+    try (DockerRuntime runtime =
+        DockerRuntime.builder(new RealTime(), "disk-test")
+            .engine(EngineAddress.of(host.uri()))
+            .build()) {
+      VolumeStorage storage = runtime.storages("", false).getFirst();
+      VolumeStorage.Name name = new VolumeStorage.Name("", null, "large");
+      byte[] content = new byte[64 << 20];
+      TarEntry file =
+          TarEntry.of("file", TarEntry.Kind.FILE, 0644, Instant.EPOCH).withSize(content.length);
+
+      assertThatThrownBy(() ->
+              storage.create(
+                  name,
+                  new VolumeStorage.Layout(Map.of(), List.of(), ""),
+                  sink -> sink.add(file, new ByteArrayInputStream(content))))
+          .hasMessageContaining("no space left on device");
+      storage.delete(name);
+    }
+    assertThat(host.docker("volume", "ls", "-q")).isEmpty();
   }
 }

@@ -336,6 +336,25 @@ public final class EngineConnection implements AutoCloseable {
     }
   }
 
+  /** Creates an image without files. A failure may show only when the image is used. */
+  public void importEmptyImage(String repository, String tag) {
+    Request request =
+        Request.builder()
+            .method(Request.Method.POST)
+            .path("/images/create?fromSrc=-&repo=" + repository + "&tag=" + tag)
+            .putHeader("Content-Type", "application/x-tar")
+            .bodyBytes(new byte[1024]) // An empty tar archive consists of two blocks of zeros.
+            .build();
+    try (Response response = http.execute(request)) {
+      String answer = new String(response.getBody().readAllBytes(), UTF_8);
+      if (response.getStatusCode() != 200 || answer.contains("\"errorDetail\"")) {
+        throw new DockerException(answer, response.getStatusCode());
+      }
+    } catch (IOException broken) {
+      throw new UncheckedIOException(broken);
+    }
+  }
+
   /** Returns whether a path of a container is a folder, or an empty result if it does not exist. */
   public Optional<Boolean> isFolder(String container, String path) throws IOException {
     // docker-java cannot send HEAD. Closing the response cancels the transfer of the content.
@@ -358,7 +377,7 @@ public final class EngineConnection implements AutoCloseable {
     }
   }
 
-  private static String archivePath(String container, String path) {
+  static String archivePath(String container, String path) {
     return "/containers/" + container + "/archive?path=" + URLEncoder.encode(path, UTF_8);
   }
 
@@ -367,9 +386,18 @@ public final class EngineConnection implements AutoCloseable {
    * its own clock. This method blocks until that period is over.
    */
   public List<JsonNode> signals(String container, Instant since, Instant until) {
+    return events("container", container, "kill", since, until);
+  }
+
+  /**
+   * Returns the events with an action and one further filter that the engine still remembers from a
+   * period of its own clock. This method blocks until that period is over.
+   */
+  public List<JsonNode> events(
+      String filter, String value, String action, Instant since, Instant until) {
     ObjectNode filters = JSON.createObjectNode();
-    filters.putArray("container").add(container);
-    filters.putArray("event").add("kill");
+    filters.putArray(filter).add(value);
+    filters.putArray("event").add(action);
     String path =
         String.format(
             Locale.ROOT,

@@ -6,6 +6,7 @@ import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PayloadVersion;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.TaskId;
 import java.util.LinkedHashMap;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ContainerLabels {
   public static final String OWNER = "io.swarm4j.owner";
-  private static final String SCOPE = "io.swarm4j.scope";
+  public static final String SCOPE = "io.swarm4j.scope";
   public static final String SCOPE_ID = "io.swarm4j.scope.id";
   public static final String TASK = "io.swarm4j.task";
   public static final String SERVICE = "com.docker.swarm.service.id";
@@ -77,9 +78,11 @@ public final class ContainerLabels {
    * for the default scope.
    */
   public static Map<String, String> ofScope(TaskContext context) {
-    return context.scope() == null
-        ? Map.of()
-        : Map.of(SCOPE, context.task().scope(), SCOPE_ID, context.scope().toString());
+    return ofScope(context.task().scope(), context.scope());
+  }
+
+  public static Map<String, String> ofScope(String name, @Nullable ScopeId id) {
+    return id == null ? Map.of() : Map.of(SCOPE, name, SCOPE_ID, id.toString());
   }
 
   private static String text(List<PayloadVersion> payloads) {

@@ -16,6 +16,7 @@ import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineSettings;
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.ScopeId;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a task's mounts to the Engine API's format. This class does not check that the source of
@@ -63,7 +65,11 @@ public final class ContainerMounts {
 
   /** Returns the engine's name for a named volume of a task. */
   public static String nameAtEngine(TaskContext task, String volume) {
-    return task.scope() == null ? volume : task.task().scope() + "_" + task.scope() + "_" + volume;
+    return nameAtEngine(task.task().scope(), task.scope(), volume);
+  }
+
+  public static String nameAtEngine(String scope, @Nullable ScopeId id, String volume) {
+    return id == null ? volume : scope + "_" + id + "_" + volume;
   }
 
   /**

@@ -177,8 +177,13 @@ public record EngineContainers(EngineConnection engine) {
     try {
       remove(name);
     } catch (ConflictException inProgress) {
-      engine.post(
-          "/containers/" + name + "/wait?condition=removed", JsonNodeFactory.instance.objectNode());
+      awaitRemoval(name);
     }
+  }
+
+  /** Waits until the engine has removed a container. */
+  public void awaitRemoval(String name) {
+    engine.post(
+        "/containers/" + name + "/wait?condition=removed", JsonNodeFactory.instance.objectNode());
   }
 }

@@ -13,6 +13,8 @@ import io.swarm4j.agent.SteppedContainer;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.internal.EngineContainer;
 import io.swarm4j.agent.internal.LastUsage;
+import io.swarm4j.agent.internal.TaskStorage;
+import io.swarm4j.archive.internal.Archive;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
@@ -20,6 +22,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.time.internal.Callbacks;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -29,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,12 +44,14 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link SteppedContainer} orders the lifecycle steps on the runtime's loop. The steps run on
  * several threads, so shared fields must be volatile or atomic.
  */
-public abstract class EngineTask extends SteppedContainer implements EngineContainer {
+public abstract class EngineTask extends SteppedContainer implements EngineContainer, TaskStorage {
   /** The exit code of a container that was killed. */
   protected static final int KILLED = 137;
 
   /** The number of bytes of a probe's output that are kept, as in Docker. */
   private static final int MAX_OUTPUT = 4096;
+
+  private static final Duration RESUME_RETRY = Duration.ofMillis(500);
 
   protected final ContainerTools tools;
   protected final String name;
@@ -54,7 +60,11 @@ public abstract class EngineTask extends SteppedContainer implements EngineConta
   /** The container's image, or null before the preparation and for an adopted container. */
   protected volatile @Nullable InspectImageResponse image;
 
+  protected final ContainerFiles transfers;
+  protected final ContainerPause pause;
+
   private final CompletableFuture<Boolean> hasLog = new CompletableFuture<>();
+  private volatile @Nullable ProbeResult lastCommandProbe;
 
   /** A step that may block. */
   protected interface Step {
@@ -65,6 +75,9 @@ public abstract class EngineTask extends SteppedContainer implements EngineConta
     super(task, name, tools.loop());
     this.tools = tools;
     this.name = name;
+    this.transfers = new ContainerFiles(tools.engine());
+    this.pause = new ContainerPause(tools.engine(), this::notePause);
+    Callbacks.whenComplete(exit(), (exit, failure) -> transfers.refuse(null));
     Callbacks.whenComplete(exit(), (exit, failure) -> hasLog.complete(false));
   }
 
@@ -146,10 +159,17 @@ public abstract class EngineTask extends SteppedContainer implements EngineConta
       return CompletableFuture.completedFuture(
           new ProbeResult(false, -1, "the task is not running"));
     }
+    boolean isCommand = probe instanceof Probe.Exec || probe instanceof Probe.Shell;
+    ProbeResult last = lastCommandProbe;
+    if (isCommand && last != null && last.healthy() && transfers.isBusy()) {
+      // The engine starts no command during a transfer, which says nothing about the task's health.
+      return CompletableFuture.completedFuture(last);
+    }
     return tools
         .work()
         .callWithin(timeout, () -> runProbe(probe, timeout), () -> ProbeResult.late(timeout))
-        .exceptionally(failure -> new ProbeResult(false, 1, EngineFailures.text(failure)));
+        .exceptionally(failure -> new ProbeResult(false, 1, EngineFailures.text(failure)))
+        .thenApply(result -> isCommand ? lastCommandProbe = result : result);
   }
 
   /**
@@ -230,6 +250,88 @@ public abstract class EngineTask extends SteppedContainer implements EngineConta
   @Override
   public CompletionStage<ProcessTable> processes(List<String> options) {
     return whileRunning(() -> tools.onEngine().processes(containerId(), options));
+  }
+
+  // --- Files and pauses ---
+
+  @Override
+  public final Executor threads() {
+    return tools.work();
+  }
+
+  @Override
+  public final Archive read(String path) throws IOException {
+    if (!hasLog.getNow(false)) {
+      throw new IOException(
+          "task " + name + " has not started, so it has no files; name a task that has");
+    } else if (!isRunning() && isSingleWriter()) {
+      throw new IOException(
+          "task "
+              + name
+              + " has ended, and reading its files would mount the storage of its successor; name the running task");
+    }
+    return transfers.read(containerId(), path);
+  }
+
+  /** Checks whether the task's storage may be mounted on only one node at a time. */
+  protected boolean isSingleWriter() {
+    return false;
+  }
+
+  @Override
+  public final void unpack(String folder, Archive files) throws IOException {
+    if (!isRunning()) {
+      throw new IOException("task " + name + " is not running; name a running task");
+    }
+    transfers.unpack(containerId(), folder, files);
+  }
+
+  @Override
+  public final CompletionStage<?> pause() {
+    pause.want(true);
+    return whileRunning(() -> pause.apply(containerId()));
+  }
+
+  @Override
+  public final CompletionStage<?> resume() {
+    pause.want(false);
+    CompletableFuture<@Nullable Void> resumed = new CompletableFuture<>();
+    resumeUntilDone(resumed);
+    return resumed.minimalCompletionStage();
+  }
+
+  private void resumeUntilDone(CompletableFuture<@Nullable Void> resumed) {
+    Callbacks.whenComplete(
+        whileRunning(this::applyPause),
+        (done, failure) -> {
+          if (failure == null || !isRunning() || tools.isClosed()) {
+            resumed.complete(null);
+          } else {
+            loop().schedule(RESUME_RETRY, () -> resumeUntilDone(resumed));
+          }
+        });
+  }
+
+  private boolean applyPause() {
+    if (pause.isOverdue()) {
+      transfers.abort();
+    }
+    return pause.apply(containerId());
+  }
+
+  /** Is called before the node pauses the container, and after it has resumed it. */
+  protected void notePause(boolean paused) {}
+
+  /** Ends the transfers and the node's pause, which would delay a stop. This method blocks. */
+  protected final void prepareToStop(String signal) {
+    transfers.refuse(
+        isRunning() ? "task " + name + " is stopping; try again when it has ended" : null);
+    transfers.abort();
+    // Docker kills a paused container without letting it run again, but Podman refuses to.
+    if (!signal.equals("SIGKILL") || tools.engine().isPodman()) {
+      pause.want(false);
+      pause.apply(containerId());
+    }
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.internal.VolumeSites;
+import io.swarm4j.agent.internal.VolumeStorage;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.docker.AdmissionPolicy;
 import io.swarm4j.docker.PullPolicy;
@@ -316,12 +317,14 @@ public final class PodRuntimes implements ContainerRuntimes {
   }
 
   /** The runtime of one node, which owns only that node's tasks. */
-  private static final class OfNode implements Runtime {
+  private static final class OfNode implements Runtime, VolumeStorage.Provider {
     private final Parts parts;
+    private final VolumeStorage storage;
     private final OpenContainers<PodTask> tasks = new OpenContainers<>("the container runtime");
 
     OfNode(Parts parts) {
       this.parts = parts;
+      this.storage = SessionVolumes.storage(parts);
     }
 
     @Override
@@ -342,6 +345,11 @@ public final class PodRuntimes implements ContainerRuntimes {
       PodTask task = new PodTask(context, parts, tasks::remove);
       tasks.add(task);
       return task;
+    }
+
+    @Override
+    public List<VolumeStorage> storages(String image, boolean ofProject) {
+      return List.of(storage);
     }
 
     @Override

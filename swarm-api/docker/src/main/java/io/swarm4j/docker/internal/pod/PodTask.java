@@ -79,6 +79,7 @@ final class PodTask extends EngineTask {
   private volatile boolean erasesDisk;
   private volatile boolean hasRunHooks;
   private volatile boolean isDeleted;
+  private volatile boolean isStopping;
   private boolean paused;
 
   /**
@@ -295,6 +296,7 @@ final class PodTask extends EngineTask {
 
   @Override
   protected void askToEnd() {
+    isStopping = true;
     String otherwise = stopSignal(Objects.requireNonNull(image));
     inBackground(() -> send(Objects.requireNonNullElse(spec().stopSignal(), otherwise)));
     if (parts.pods().isClosing() && spec().stopGracePeriod() == null) {
@@ -324,6 +326,9 @@ final class PodTask extends EngineTask {
   private synchronized void send(String signal) {
     if (released.getCount() == 0) {
       return; // The container has exited, and may already run the next task.
+    }
+    if (signal.equals("SIGKILL") || isStopping) {
+      prepareToStop(signal);
     }
     if (signal.equals("SIGSTOP")) {
       if (!paused) {
@@ -357,6 +362,7 @@ final class PodTask extends EngineTask {
   @Override
   protected CompletionStage<Void> doRemove() {
     isDeleted = true;
+    transfers.abort();
     return onWorker(() -> {
       Pod own = pod;
       if (own != null) {

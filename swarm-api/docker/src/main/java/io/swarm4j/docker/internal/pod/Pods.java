@@ -316,6 +316,18 @@ final class Pods {
     }
   }
 
+  /** Keeps the next task of a slot from restarting a container, which is about to be removed. */
+  void retireContainer(String container) {
+    for (Slot slot : slots.values()) {
+      Pod pod = slot.pod;
+      if (pod != null && pod.container().equals(container)) {
+        synchronized (slot) {
+          retire(pod);
+        }
+      }
+    }
+  }
+
   private void retireSlot(SlotId id, Slot slot, View view) {
     synchronized (slot) {
       Pod pod = slot.pod;

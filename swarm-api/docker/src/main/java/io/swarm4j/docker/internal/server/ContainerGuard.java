@@ -84,7 +84,14 @@ final class ContainerGuard {
       note = stored.filter(ContainerNote::stopping).isPresent() ? current.beforeSignal() : current;
       return;
     }
-    save(stored.orElseGet(() -> ContainerNote.of(found)));
+    // Without a note, as with a remote engine, a pause counts as the node's, so that it cannot
+    // last.
+    save(
+        stored
+            .orElseGet(() -> ContainerNote.of(found))
+            .withPaused(
+                Boolean.TRUE.equals(found.getState().getPaused())
+                    && stored.map(ContainerNote::paused).orElse(true)));
     if (server.owned().hasDeadSocket(found)) {
       defect.complete("the container mounts the API socket of the node's previous process");
     }
@@ -127,6 +134,17 @@ final class ContainerGuard {
   synchronized void keepStop() {
     if (note != null && note.stopping()) {
       server.files().save(task, note);
+    }
+  }
+
+  /** Checks whether any process of the node may have paused the container. */
+  synchronized boolean isPausedByNode() {
+    return note != null && note.paused();
+  }
+
+  synchronized void pausedByNode(boolean now) {
+    if (note != null) {
+      save(note.withPaused(now));
     }
   }
 

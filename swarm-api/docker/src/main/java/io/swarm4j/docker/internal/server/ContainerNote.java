@@ -22,13 +22,15 @@ import java.util.TreeMap;
  * @param signalled whether the container has received its stop signal
  * @param stopping whether the node has begun to stop the container, which it notes before the
  *     signal
+ * @param paused whether the node may have paused the container
  */
 record ContainerNote(
     String container,
     String startedAt,
     Map<String, String> endpoints,
     boolean signalled,
-    boolean stopping) {
+    boolean stopping,
+    boolean paused) {
   private static final String NETWORK = "network.";
 
   static ContainerNote of(InspectContainerResponse found) {
@@ -39,7 +41,12 @@ record ContainerNote(
       endpoints.putIfAbsent(first, "");
     }
     return new ContainerNote(
-        found.getId(), String.valueOf(found.getState().getStartedAt()), endpoints, false, false);
+        found.getId(),
+        String.valueOf(found.getState().getStartedAt()),
+        endpoints,
+        false,
+        false,
+        false);
   }
 
   private static Map<String, String> endpointsOf(InspectContainerResponse found) {
@@ -54,11 +61,15 @@ record ContainerNote(
   }
 
   ContainerNote afterSignal() {
-    return new ContainerNote(container, startedAt, endpoints, true, true);
+    return new ContainerNote(container, startedAt, endpoints, true, true, paused);
   }
 
   ContainerNote beforeSignal() {
-    return new ContainerNote(container, startedAt, endpoints, signalled, true);
+    return new ContainerNote(container, startedAt, endpoints, signalled, true, paused);
+  }
+
+  ContainerNote withPaused(boolean now) {
+    return new ContainerNote(container, startedAt, endpoints, signalled, stopping, now);
   }
 
   boolean isRestarted(InspectContainerResponse found) {
@@ -92,6 +103,8 @@ record ContainerNote(
                 + signalled
                 + "\nstopping="
                 + stopping
+                + "\npaused="
+                + paused
                 + "\n");
     endpoints.forEach(
         (network, endpoint) -> text.append(NETWORK + network + "=" + endpoint + "\n"));
@@ -112,6 +125,7 @@ record ContainerNote(
         values.getProperty("startedAt", ""),
         endpoints,
         Boolean.parseBoolean(values.getProperty("signalled")),
-        Boolean.parseBoolean(values.getProperty("stopping", values.getProperty("signalled"))));
+        Boolean.parseBoolean(values.getProperty("stopping", values.getProperty("signalled"))),
+        Boolean.parseBoolean(values.getProperty("paused")));
   }
 }

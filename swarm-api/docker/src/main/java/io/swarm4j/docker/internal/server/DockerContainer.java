@@ -159,12 +159,15 @@ final class DockerContainer extends EngineTask
         public CompletionStage<Boolean> runs() {
           return lifecycle.hasEnded()
               ? CompletableFuture.completedFuture(false)
-              : server
-                  .inspections()
-                  .getRetryingServerErrors(
-                      "the inspection of container " + containerName(),
-                      () -> EngineContainers.runs(tools.onEngine().inspect(containerId())),
-                      () -> !lifecycle.hasEnded());
+              : transfers
+                  .whenIdle()
+                  .thenCompose(_ ->
+                      server
+                          .inspections()
+                          .getRetryingServerErrors(
+                              "the inspection of container " + containerName(),
+                              () -> EngineContainers.runs(tools.onEngine().inspect(containerId())),
+                              () -> !lifecycle.hasEnded()));
         }
       };
 
@@ -211,6 +214,9 @@ final class DockerContainer extends EngineTask
     resume(
         status(found, List.of())
             .withPayloads(ContainerLabels.payloads(labels == null ? Map.of() : labels)));
+    if (guard.isPausedByNode()) {
+      pause.adopt();
+    }
     poll(found);
   }
 
@@ -704,6 +710,21 @@ final class DockerContainer extends EngineTask
   }
 
   @Override
+  protected void notePause(boolean paused) {
+    guard.pausedByNode(paused);
+  }
+
+  /** Checks whether the node has paused the container, or is transferring its files. */
+  boolean isInTransfer() {
+    return pause.isOwn() || transfers.isBusy();
+  }
+
+  @Override
+  protected boolean isSingleWriter() {
+    return fence.required() || fence.adopted();
+  }
+
+  @Override
   public void restartsOn(RestartCondition condition) {
     restarts = condition;
   }
@@ -755,6 +776,7 @@ final class DockerContainer extends EngineTask
                   .flatMap(ContainerMeter::fromFiles)
                   .ifPresent(lastUsage::note);
               guard.stopping();
+              prepareToStop(signal);
               tools.onEngine().kill(containerId(), signal);
               guard.signalled();
               return true;
@@ -781,6 +803,7 @@ final class DockerContainer extends EngineTask
 
   @Override
   protected CompletionStage<Void> doRemove() {
+    transfers.abort();
     return onEngine()
         .thenCompose(found ->
             found.isPresent() && !(endRecorded && registry.keepsEnded())
@@ -873,7 +896,7 @@ final class DockerContainer extends EngineTask
    */
   void poll() {
     if (pendingInspections.getAndIncrement() == 0) {
-      checkOnce();
+      Callbacks.thenRun(transfers.whenIdle(), this::checkOnce);
     }
   }
 
@@ -898,7 +921,7 @@ final class DockerContainer extends EngineTask
             LOG.debug("the container of task={} could not be inspected", name, failure);
           }
           if (pendingInspections.addAndGet(-asked) > 0) {
-            checkOnce();
+            Callbacks.thenRun(transfers.whenIdle(), this::checkOnce);
           }
         });
   }
@@ -913,6 +936,9 @@ final class DockerContainer extends EngineTask
 
   private void poll(InspectContainerResponse found) {
     guard.check(found);
+    if (Boolean.TRUE.equals(found.getState().getPaused()) && pause.isOverdue() && isWanted()) {
+      var _ = resume();
+    }
     InspectContainerResponse.ContainerState state = found.getState();
     String status = Objects.requireNonNullElse(state.getStatus(), "");
     if (status.equals("exited") || status.equals("dead")) {

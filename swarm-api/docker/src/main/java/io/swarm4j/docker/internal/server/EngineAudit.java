@@ -111,6 +111,9 @@ public final class EngineAudit {
   }
 
   private Optional<Finding> damage(DockerContainer container, View view) {
+    if (container.isInTransfer()) {
+      return Optional.empty();
+    }
     InspectContainerResponse found;
     try {
       found = server.common().onEngine().inspect(container.containerId());

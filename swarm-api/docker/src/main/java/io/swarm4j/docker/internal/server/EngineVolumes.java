@@ -80,7 +80,7 @@ public final class EngineVolumes {
     return Objects.requireNonNullElse(volume.getOptions(), Map.of());
   }
 
-  private static Map<String, String> labels(InspectVolumeResponse volume) {
+  static Map<String, String> labels(InspectVolumeResponse volume) {
     return Objects.requireNonNullElse(volume.getLabels(), Map.of());
   }
 
@@ -174,11 +174,11 @@ public final class EngineVolumes {
                 .filter(held -> held.name().equals(name) || (scope != null && name.isEmpty()))
                 .isPresent())
         .sorted()
-        .forEach(volume -> delete(tools, owned, volume));
+        .forEach(volume -> delete(tools, owned::isOwn, volume));
     if (scope != null && name.isEmpty()) {
       // Only the label identifies the scope's anonymous volumes.
       list(engine, "label", ContainerLabels.SCOPE_ID + "=" + scope)
-          .forEach(volume -> delete(tools, owned, volume.getName()));
+          .forEach(volume -> delete(tools, owned::isOwn, volume.getName()));
     }
   }
 
@@ -187,7 +187,7 @@ public final class EngineVolumes {
    * are normally kept for their logs, and would prevent the deletion. The volume of a plugin is
    * kept. The driver {@code local} never deletes the data of a share or a device.
    */
-  private static void delete(ContainerTools tools, OwnedContainers owned, String name) {
+  static void delete(ContainerTools tools, Predicate<Map<String, String>> isOwn, String name) {
     EngineConnection engine = tools.engine();
     InspectVolumeResponse volume = inspect(engine, name).orElse(null);
     if (volume == null) {
@@ -199,7 +199,7 @@ public final class EngineVolumes {
           volume.getDriver());
       return;
     }
-    aliased(volume).ifPresent(anonymous -> delete(tools, owned, anonymous));
+    aliased(volume).ifPresent(anonymous -> delete(tools, isOwn, anonymous));
     // The slot of an alias must not find the anonymous volume of an even older container.
     String slot =
         aliased(volume).isEmpty()
@@ -207,7 +207,7 @@ public final class EngineVolumes {
             : labels(volume).getOrDefault(UnnamedVolumes.LABEL, "").replaceFirst(":.*", "");
     String scope = labels(volume).get(ContainerLabels.SCOPE_ID);
     ListedContainer.ofTasks(tools).stream()
-        .filter(each -> !each.mayRun() && owned.isOwn(each.labels()))
+        .filter(each -> !each.mayRun() && isOwn.test(each.labels()))
         .filter(each ->
             each.volumes().containsValue(name)
                 || (each.slot().equals(slot)

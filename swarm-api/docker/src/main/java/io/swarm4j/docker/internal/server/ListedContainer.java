@@ -38,12 +38,16 @@ record ListedContainer(Container listed) {
 
   /** Lists the containers with the label of a service, in any state, newest first. */
   static List<ListedContainer> ofService(ContainerTools tools, ServiceId service) {
-    return all(
-        tools
-            .engine()
-            .calls()
-            .listContainersCmd()
-            .withLabelFilter(List.of(ContainerLabels.SERVICE + "=" + service)));
+    return withLabel(tools, ContainerLabels.SERVICE + "=" + service);
+  }
+
+  static List<ListedContainer> withLabel(ContainerTools tools, String label) {
+    return all(tools.engine().calls().listContainersCmd().withLabelFilter(List.of(label)));
+  }
+
+  /** Lists the containers in any state that mount one of some volumes. */
+  static List<ListedContainer> withVolumes(ContainerTools tools, List<String> volumes) {
+    return all(tools.engine().calls().listContainersCmd().withFilter("volume", volumes));
   }
 
   static Optional<ListedContainer> withId(ContainerTools tools, String id) {
@@ -72,6 +76,10 @@ record ListedContainer(Container listed) {
   /** Returns the container's task, unless the container has merely inherited its labels. */
   Optional<TaskId> ownTask() {
     return ContainerLabels.task(labels()).filter(task -> name().endsWith("." + task));
+  }
+
+  boolean isPaused() {
+    return "paused".equals(listed.getState());
   }
 
   boolean hasExited() {

@@ -120,7 +120,7 @@ public final class OwnedContainers {
     return node;
   }
 
-  boolean isOwn(Map<String, String> labels) {
+  public boolean isOwn(Map<String, String> labels) {
     NodeId creator = ContainerLabels.node(labels).orElse(null);
     return (creator != null && creator.equals(node))
         || (owner.equals(labels.get(ContainerLabels.OWNER))

@@ -108,6 +108,7 @@ public final class TransientObjects {
   private static boolean isOriginal(JsonNode container) {
     JsonNode labels = container.path("Labels");
     return labels.has(RoutesToContainers.HELPER)
+        || labels.has(VolumeHelpers.LABEL)
         || container
             .at("/Names/0")
             .asText()

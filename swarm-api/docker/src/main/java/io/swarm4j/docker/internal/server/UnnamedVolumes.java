@@ -55,6 +55,7 @@ public final class UnnamedVolumes {
   static final String LABEL = "io.swarm4j.unnamed";
 
   private final ContainerTools tools;
+  private final UnsplitFolders unsplit;
   private final SlotRecords records;
   private final Supplier<View> views;
   private final boolean embedded;
@@ -78,7 +79,9 @@ public final class UnnamedVolumes {
    */
   record Plan(List<Mount> mounts, List<Kept> kept) {}
 
-  public UnnamedVolumes(ContainerTools tools, @Nullable SwarmOnEngine swarm) {
+  public UnnamedVolumes(
+      ContainerTools tools, @Nullable SwarmOnEngine swarm, VolumeHelpers helpers) {
+    this.unsplit = new UnsplitFolders(tools.engine(), helpers);
     this.tools = tools;
     this.embedded = swarm != null && swarm.isEmbedded();
     this.lasting = swarm == null || swarm.lasting();
@@ -188,14 +191,20 @@ public final class UnnamedVolumes {
 
   private void addPart(TaskContext task, List<Mount> mounts, Mount volume, String target) {
     String below = target.substring(FenceLabels.normalized(volume.target()).length());
-    String suffix =
-        EngineVolumes.PART
-            + EngineVolumes.digest(
-                FenceLabels.normalized(Objects.toString(volume.subpath(), "") + "/" + below));
+    String path = VolumeParts.relative(Objects.toString(volume.subpath(), "") + "/" + below);
+    String suffix = VolumeParts.suffix(path);
     String whole = Objects.requireNonNull(volume.source());
     // The engine creates a volume before its parts, so this order cannot misjudge another start.
-    if (EngineVolumes.inspect(tools.engine(), whole + suffix).isPresent()
-        && EngineVolumes.inspect(tools.engine(), whole).isEmpty()) {
+    boolean exists = EngineVolumes.inspect(tools.engine(), whole + suffix).isPresent();
+    InspectVolumeResponse outer = EngineVolumes.inspect(tools.engine(), whole).orElse(null);
+    if (!exists && outer != null && unsplit.contains(outer, path)) {
+      mounts.add(
+          Mount.volume(whole, target)
+              .withSubpath(path)
+              .withNoCopy(true)
+              .withReadOnly(volume.readOnly()));
+      return;
+    } else if (exists && outer == null) {
       throw new ConflictException(
           "volume "
               + whole
@@ -209,12 +218,15 @@ public final class UnnamedVolumes {
     }
     mounts.replaceAll(mount ->
         mount.target().equals(volume.target())
-            ? withLabel(mount, EngineVolumes.HAS_PART + suffix, below)
+            ? withLabel(mount, EngineVolumes.HAS_PART + suffix, path)
             : mount);
     mounts.add(
-        Mount.volume(whole + suffix, target)
-            .withReadOnly(volume.readOnly())
-            .withLabels(ContainerLabels.ofScope(task)));
+        withLabel(
+            Mount.volume(whole + suffix, target)
+                .withReadOnly(volume.readOnly())
+                .withLabels(ContainerLabels.ofScope(task)),
+            VolumeParts.PATH,
+            path));
   }
 
   private static Mount withLabel(Mount mount, String key, @Nullable String value) {
