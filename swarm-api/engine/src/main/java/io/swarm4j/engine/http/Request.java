@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP request whose body has been received completely.
+ * An HTTP request whose body has been received completely, unless it is an {@link Upload}.
  *
  * @param method the HTTP method, such as {@code GET}
  * @param segments the decoded segments of the path
@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param local whether the request arrived over a Unix socket
  * @param certificate the certificate that the client presented in the TLS handshake, or null if
  *     there is none
+ * @param upload the body of a request that uploads an archive, and otherwise null
  */
 @SuppressWarnings("ArrayRecordComponent") // The body may be megabytes, so it is not copied.
 public record Request(
@@ -30,7 +31,8 @@ public record Request(
     Map<String, String> headers,
     byte[] body,
     boolean local,
-    @Nullable X509Certificate certificate) {
+    @Nullable X509Certificate certificate,
+    @Nullable Upload upload) {
 
   /** Creates a request that arrived over TCP from a client without a certificate. */
   public Request(
@@ -40,7 +42,7 @@ public record Request(
       Query query,
       Map<String, String> headers,
       byte[] body) {
-    this(method, segments, isFolder, query, headers, body, false, null);
+    this(method, segments, isFolder, query, headers, body, false, null, null);
   }
 
   /**
@@ -61,7 +63,8 @@ public record Request(
         headers,
         body,
         local,
-        certificate);
+        certificate,
+        upload);
   }
 
   /**
@@ -72,7 +75,7 @@ public record Request(
     Map<String, List<String>> values = new TreeMap<>(query.values());
     values.compute(name, (key, old) -> value == null ? null : List.of(value));
     return new Request(
-        method, segments, isFolder, new Query(values), headers, body, local, certificate);
+        method, segments, isFolder, new Query(values), headers, body, local, certificate, upload);
   }
 
   /** Returns the path and the URL-encoded query, for use in an HTTP request line. */

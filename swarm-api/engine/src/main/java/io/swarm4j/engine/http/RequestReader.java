@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The handler owns the partially received request, the connection's timeout, and the
  * connection's share of the server's memory budget. This state is confined to the channel's event
  * loop. Requests that exceed the {@link HttpLimits} are rejected, and requests that the {@link
- * Outlet} selects are handed to a {@link Relay}.
+ * Outlet} selects are handed to a {@link Relay}. The body of a {@code PUT} of an archive is not
+ * collected, but streamed as an {@link Upload}.
  *
  * <p>The next request is read only after the previous response has been written. This bounds the
  * memory for each connection, but rules out pipelining: a connection that sends a request early is
@@ -162,6 +163,10 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
       Relay.begin(context, request.setUri(outlet.target(request.uri())), elsewhere);
       return;
     }
+    if (bare != null && bare.method().equals("PUT") && bare.path().endsWith("/archive")) {
+      beginUpload(context, request);
+      return;
+    }
     startTimeout(context, limits.requestTime());
     if (HttpUtil.getContentLength(request, 0L) > limits.bodyBytes()) {
       tooLarge(context);
@@ -178,9 +183,23 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
+  /** Dispatches a request at once, and leaves its body to an {@link UploadReader}. */
+  private void beginUpload(ChannelHandlerContext context, HttpRequest request) {
+    cancelTimeout();
+    UploadReader reader =
+        new UploadReader(context.channel(), request, limits.requestTime().multipliedBy(2));
+    context.pipeline().addBefore(context.name(), null, reader);
+    HttpUtil.setKeepAlive(request, false);
+    dispatch(
+        request,
+        new byte[0],
+        reader.upload(),
+        new ResponseWriter(context, request, reader::answered, reader::answered));
+  }
+
   private @Nullable Request withoutBody(HttpRequest request) {
     try {
-      return request(request, new byte[0]);
+      return request(request, new byte[0], null);
     } catch (IllegalArgumentException malformed) {
       // Handles a request with a malformed URI locally instead of proxying it. The error is
       // reported after the whole request has arrived.
@@ -245,19 +264,32 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     }
     byte[] bytes = new byte[content.readableBytes()];
     content.readBytes(bytes);
-    ResponseWriter writer = new ResponseWriter(context, request, () -> next(context));
+    dispatch(
+        request,
+        bytes,
+        null,
+        new ResponseWriter(context, request, () -> next(context), context::close));
+  }
+
+  private void dispatch(
+      HttpRequest request, byte[] bytes, @Nullable Upload upload, ResponseWriter writer) {
     answering = writer;
     if (share != null) {
       share.busy();
     }
     String name = Objects.requireNonNull(client);
-    worker.execute(() -> serve(name, request, bytes, writer));
+    worker.execute(() -> serve(name, request, bytes, upload, writer));
   }
 
-  private void serve(String client, HttpRequest request, byte[] bytes, ResponseWriter writer) {
+  private void serve(
+      String client,
+      HttpRequest request,
+      byte[] bytes,
+      @Nullable Upload upload,
+      ResponseWriter writer) {
     CompletionStage<Response> stage;
     try {
-      Request whole = request(request, bytes);
+      Request whole = request(request, bytes, upload);
       stage =
           Actor.as(
               client,
@@ -273,7 +305,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
         writer.write(failure == null ? response : error(500, failure.toString())));
   }
 
-  private Request request(HttpRequest request, byte[] bytes) {
+  private Request request(HttpRequest request, byte[] bytes, @Nullable Upload upload) {
     QueryStringDecoder decoder = new QueryStringDecoder(request.uri(), UTF_8, true, 256);
     List<String> segments = new ArrayList<>();
     for (String part : decoder.rawPath().split("/")) {
@@ -297,7 +329,8 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
         headers,
         bytes,
         local,
-        certificate);
+        certificate,
+        upload);
   }
 
   private void next(ChannelHandlerContext context) {

@@ -24,6 +24,7 @@ final class ResponseWriter {
   private final ChannelHandlerContext context;
   private final HttpRequest request;
   private final Runnable next;
+  private final Runnable close;
   private @Nullable ChannelSink sink;
   private boolean gone;
 
@@ -32,8 +33,11 @@ final class ResponseWriter {
    *
    * @param next runs on the channel's event loop when the response is complete and the connection
    *     can be reused
+   * @param close runs instead if the connection cannot be reused
    */
-  ResponseWriter(ChannelHandlerContext context, HttpRequest request, Runnable next) {
+  ResponseWriter(
+      ChannelHandlerContext context, HttpRequest request, Runnable next, Runnable close) {
+    this.close = close;
     this.context = context;
     this.request = request;
     this.next = next;
@@ -76,7 +80,7 @@ final class ResponseWriter {
           if (keep && done.isSuccess()) {
             next.run();
           } else {
-            context.close();
+            close.run();
           }
         });
   }
@@ -92,7 +96,7 @@ final class ResponseWriter {
     }
     HttpUtil.setKeepAlive(response, keep);
     context.write(response).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-    ChannelSink out = new ChannelSink(context.channel(), true, keep ? next : context::close);
+    ChannelSink out = new ChannelSink(context.channel(), true, keep ? next : close);
     sink = out;
     try {
       // Start the source before the headers are flushed, so that a client that has seen the headers

@@ -12,6 +12,7 @@ import io.swarm4j.engine.internal.attachments.StandaloneContainerRoutes;
 import io.swarm4j.engine.internal.callers.ScopeSeat;
 import io.swarm4j.engine.internal.proxy.EngineProxyRouter;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
+import io.swarm4j.engine.internal.routes.ArchiveRoutes;
 import io.swarm4j.engine.internal.routes.ContainerEndRoutes;
 import io.swarm4j.engine.internal.routes.ContainerRoutes;
 import io.swarm4j.engine.internal.routes.EngineOnlyErrors;
@@ -108,6 +109,7 @@ public final class Endpoint implements AutoCloseable {
     new TopRoute(access).addTo(routes);
     new StatsRoute(access, timers).addTo(routes);
     new ExecRoutes(access, sessions).addTo(routes);
+    new ArchiveRoutes(access).addTo(routes);
     VolumeRoutes volumes = new VolumeRoutes(access);
     volumes.addTo(routes);
     new ImageRoutes(access, volumes, lookups).addTo(routes);

@@ -9,7 +9,10 @@ public enum Permission {
   READ,
   /** Allows creating, changing and removing the workloads of the caller's scope. */
   DEPLOY,
-  /** Allows exec and attach in the tasks of the caller's scope, and the removal of its volumes. */
+  /**
+   * Allows exec, attach and access to the files in the tasks of the caller's scope, and to archive,
+   * restore and remove its volumes.
+   */
   ADMINISTER,
   /** Allows managing the whole swarm. Tenants never have this permission. */
   OPERATOR;

@@ -63,6 +63,37 @@ public record TaskContainers(
     }
   }
 
+  /** Returns whether the reference identifies the container of a task of any scope on this node. */
+  public static boolean isHere(Access access, String reference) {
+    try {
+      TaskContainers containers = of(access);
+      Task task = containers.known(reference);
+      return task == null ? ofTenantHere(access, reference) != null : containers.isHere(task);
+    } catch (SwarmException _) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns the task of a tenant on this node whose container an operator names, or null. The
+   * operator sees such a container at the node's engine, but not in the default scope.
+   */
+  public static @Nullable Task ofTenantHere(Access access, String reference) {
+    TaskContainers own = of(access);
+    if (access.engine() == null
+        || own.self == null
+        || access.isOutsideSwarm()
+        || own.known(reference) != null) {
+      return null;
+    }
+    List<Task> found =
+        Access.allScopes(access.local()).view().tasksOn(own.self).stream()
+            .filter(task -> task.status().container() != null && !task.scope().isEmpty())
+            .filter(task -> id(task).startsWith(reference) || reference.endsWith("." + task.id()))
+            .toList();
+    return found.size() == 1 ? found.getFirst() : null;
+  }
+
   /**
    * Returns the tasks on this node that have or had a container. If the API client is a tenant, the
    * result includes such tasks on all nodes.

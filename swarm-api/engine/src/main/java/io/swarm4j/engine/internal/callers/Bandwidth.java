@@ -6,6 +6,7 @@ import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.ForwardingSink;
 import io.swarm4j.store.internal.HeapShare;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Times;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
@@ -81,6 +82,18 @@ final class Bandwidth {
           sink.whenEnded(release);
           send(whole.body(), 0, new PacedSink(sink));
         });
+  }
+
+  /** Counts bytes of an upload like those of a stream, and blocks while the scope is too fast. */
+  void awaitTurn(int bytes) {
+    long millis = rate.streamed(bytes, loop.nanoTime()).toMillis();
+    try {
+      if (millis > 0) {
+        Times.sleep(millis);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private static Runnable releaseUnless(AtomicBoolean started, Runnable release) {

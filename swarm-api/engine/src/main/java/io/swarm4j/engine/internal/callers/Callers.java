@@ -118,6 +118,9 @@ public final class Callers implements AutoCloseable {
   private CompletionStage<Response> serve(
       Request request, Grant grant, ClientConnections.Connection connection) {
     Permission permission = grant.identity().permission();
+    if (request.upload() != null) {
+      streams.add(grant, request.upload().connection());
+    }
     if (permission == Permission.OPERATOR) {
       connection.belongsToOperator();
       return operator

@@ -223,6 +223,9 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
       if (id == null) {
         return endpoint.answer(request, permission);
       }
+      if (request.upload() != null) {
+        request.upload().pace(bandwidth::awaitTurn);
+      }
       rate.transferred(request.body().length, 0, loop.nanoTime());
       return withPermit(turns, () -> withPermit(turnsOfAll, () -> work(request, permission)));
     }

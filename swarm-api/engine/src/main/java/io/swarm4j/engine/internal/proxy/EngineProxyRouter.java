@@ -97,6 +97,12 @@ public final class EngineProxyRouter implements Outlet {
       return true;
     } else if (first.equals("volumes") && concernsClaims(path, request)) {
       return true;
+    } else if (first.equals("containers") && path.size() == 3 && path.get(2).equals("archive")) {
+      // The files of a task pass the access policy and the audit trail, also on the task's own
+      // node.
+      return TaskContainers.isElsewhere(access, path.get(1))
+          || (TaskContainers.isHere(access, path.get(1))
+              && !engine.mayHaveContainerNamed(path.get(1)));
     } else if (access.seat().swarm() == null) {
       return isOfWorker(path, request);
     } else if (first.equals("volumes")) {

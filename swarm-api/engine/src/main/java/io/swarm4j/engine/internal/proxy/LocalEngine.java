@@ -1,5 +1,7 @@
 package io.swarm4j.engine.internal.proxy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.handler.ssl.ClientAuth;
@@ -28,6 +30,7 @@ import io.swarm4j.time.internal.Failures;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +41,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -211,13 +215,25 @@ public final class LocalEngine implements AutoCloseable {
    */
   public boolean mayHave(String kind, String reference) {
     String target = "/" + kind + "/" + reference + (kind.equals("containers") ? "/json" : "");
+    return mayAnswer(target, answer -> answer.status() != 404);
+  }
+
+  /** Returns whether the prefix of an id may also be a container's name. This method may block. */
+  boolean mayHaveContainerNamed(String reference) {
+    String filter = "{\"name\":[\"^/?" + reference + "$\"]}";
+    return reference.matches("[0-9a-f]{1,11}")
+        && mayAnswer(
+            "/containers/json?all=1&filters=" + URLEncoder.encode(filter, UTF_8),
+            answer -> !new String(answer.body(), UTF_8).strip().equals("[]"));
+  }
+
+  private boolean mayAnswer(String target, Predicate<Response.Whole> test) {
     try {
-      return client
+      return test.test(
+          client
               .ask("GET", target, new byte[0])
               .toCompletableFuture()
-              .get(versionLimit.toMillis(), TimeUnit.MILLISECONDS)
-              .status()
-          != 404;
+              .get(versionLimit.toMillis(), TimeUnit.MILLISECONDS));
     } catch (ExecutionException | TimeoutException silent) {
       return true;
     } catch (InterruptedException stop) {

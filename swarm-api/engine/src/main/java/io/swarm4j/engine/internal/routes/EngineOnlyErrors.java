@@ -22,7 +22,7 @@ public final class EngineOnlyErrors {
           Map.entry(
               "containers",
               "for the containers of tasks, every node supports ps, inspect, logs, top, stats,"
-                  + " exec, attach, stop, kill, restart, wait and rm"),
+                  + " exec, attach, cp, stop, kill, restart, wait and rm"),
           Map.entry("images", IMAGES),
           Map.entry("build", IMAGES),
           Map.entry("session", IMAGES),
