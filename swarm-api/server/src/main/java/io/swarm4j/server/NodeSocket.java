@@ -117,15 +117,28 @@ final class NodeSocket {
       channel.write(ByteBuffer.wrap(request("localhost", method, path, json)));
       return body(Channels.newInputStream(channel).readAllBytes());
     } catch (IOException unreached) {
-      throw new UnavailableException(
-          "no node answers at "
-              + socket
-              + " ("
-              + unreached.getMessage()
-              + "); check that the node is running, specify its socket with --engine, and run this"
-              + " command as a user who may open the socket",
-          unreached);
+      throw unreachable(socket, unreached);
     }
+  }
+
+  /** Opens a connection to the node's socket. */
+  SocketChannel connect() {
+    try {
+      return SocketChannel.open(UnixDomainSocketAddress.of(socket));
+    } catch (IOException unreached) {
+      throw unreachable(socket, unreached);
+    }
+  }
+
+  private static UnavailableException unreachable(Path socket, IOException unreached) {
+    return new UnavailableException(
+        "no node answers at "
+            + socket
+            + " ("
+            + unreached.getMessage()
+            + "); check that the node is running, specify its socket with --engine, and run this"
+            + " command as a user who may open the socket",
+        unreached);
   }
 
   /** Checks whether the socket exists, and this user may open it. */

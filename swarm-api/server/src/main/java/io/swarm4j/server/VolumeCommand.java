@@ -1,5 +1,8 @@
 package io.swarm4j.server;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,11 +17,85 @@ import picocli.CommandLine.Spec;
     scope = ScopeType.INHERIT,
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
-    description = "Decides which copy of a local volume holds the data.")
+    description =
+        "Moves, archives and restores local volumes, and decides which copy holds the data.")
 final class VolumeCommand {
+  private static final String VOLUME =
+      "The name of the volume. If several nodes have it, append the node, as in data@h2.";
+
   @Spec
   @SuppressWarnings("NullAway.Init") // Picocli injects this field.
   private CommandSpec spec;
+
+  /** The option that selects a tenant's volume. */
+  static final class OfScope {
+    @Option(names = "--scope", paramLabel = "NAME", description = "The scope of a tenant's volume.")
+    private String name = "";
+  }
+
+  @Command(
+      name = "move",
+      description =
+          "Stops the tasks of a volume, copies and verifies its files, and starts the tasks on the new node. The former copy is kept.")
+  void move(
+      @Mixin NodeSocket socket,
+      @Parameters(paramLabel = "VOLUME", description = VOLUME) String volume,
+      @Parameters(paramLabel = "NODE", description = "The new node of the volume.") String node,
+      @Mixin OfScope scope) {
+    spec.commandLine().getOut().println(transfer(socket, volume, scope).move(node));
+  }
+
+  @Command(name = "archive", description = "Writes the files of a volume as a tar archive.")
+  void archive(
+      @Mixin NodeSocket socket,
+      @Parameters(paramLabel = "VOLUME", description = VOLUME) String volume,
+      @Parameters(
+              paramLabel = "FILE",
+              description = "The archive to write, or - for the standard output.")
+          Path file,
+      @Option(
+              names = "--pause",
+              description = "Pauses the tasks that write to the volume meanwhile.")
+          boolean pause,
+      @Mixin OfScope scope) {
+    if (file.toString().equals("-")) {
+      // System.out would hide a failed write.
+      transfer(socket, volume, scope).archive(pause, new FileOutputStream(FileDescriptor.out));
+    } else {
+      transfer(socket, volume, scope).archive(pause, file);
+    }
+  }
+
+  @Command(
+      name = "restore",
+      description =
+          "Replaces the files of a volume that no task uses with those of a tar archive, or creates a missing volume.")
+  void restore(
+      @Mixin NodeSocket socket,
+      @Parameters(paramLabel = "VOLUME", description = VOLUME) String volume,
+      @Parameters(
+              paramLabel = "FILE",
+              description = "The tar or tar.gz archive to read, or - for the standard input.")
+          Path file,
+      @Option(
+              names = "--node",
+              paramLabel = "NODE",
+              defaultValue = "",
+              description = "The new node of a volume whose node is down or has lost it.")
+          String node,
+      @Mixin OfScope scope) {
+    VolumeTransfer transfer = transfer(socket, volume, scope);
+    spec.commandLine()
+        .getOut()
+        .println(
+            file.toString().equals("-")
+                ? transfer.restore(node, System.in)
+                : transfer.restore(node, file));
+  }
+
+  private VolumeTransfer transfer(NodeSocket socket, String volume, OfScope scope) {
+    return new VolumeTransfer(socket, volume, scope.name, spec.commandLine().getErr());
+  }
 
   @Command(
       name = "accept",
@@ -32,18 +109,13 @@ final class VolumeCommand {
                   "The name of the volume. If replicas have different volumes of that name, append the former node, as in data@h2.")
           String volume,
       @Parameters(paramLabel = "NODE", description = "The node that has the copy.") String node,
-      @Option(
-              names = "--scope",
-              paramLabel = "NAME",
-              defaultValue = "",
-              description = "The scope of a tenant's volume.")
-          String scope) {
+      @Mixin OfScope scope) {
     String query =
         String.join(
             "&",
             NodeSocket.parameter("volume", volume),
             NodeSocket.parameter("node", node),
-            NodeSocket.parameter("scope", scope));
+            NodeSocket.parameter("scope", scope.name));
     spec.commandLine().getOut().println(socket.ask("POST", "volumes/accept?" + query));
   }
 
@@ -53,19 +125,10 @@ final class VolumeCommand {
           "Forgets a volume and keeps its files. Its tasks start empty on a node that has no copy.")
   void release(
       @Mixin NodeSocket socket,
-      @Parameters(
-              paramLabel = "VOLUME",
-              description =
-                  "The name of the volume. If several nodes have it, append the node, as in data@h2.")
-          String volume,
-      @Option(
-              names = "--scope",
-              paramLabel = "NAME",
-              defaultValue = "",
-              description = "The scope of a tenant's volume.")
-          String scope) {
+      @Parameters(paramLabel = "VOLUME", description = VOLUME) String volume,
+      @Mixin OfScope scope) {
     String query =
-        NodeSocket.parameter("volume", volume) + "&" + NodeSocket.parameter("scope", scope);
+        NodeSocket.parameter("volume", volume) + "&" + NodeSocket.parameter("scope", scope.name);
     spec.commandLine().getOut().println(socket.ask("POST", "volumes/release?" + query));
   }
 
