@@ -106,6 +106,11 @@ final class VolumeInventory {
         || (held != null && held.contains(volume));
   }
 
+  /** Checks whether the runtime cannot list its volumes. */
+  boolean isUnlisted() {
+    return unlisted;
+  }
+
   /** Takes over the leader's manifest. */
   void receive(VolumeManifest manifest) {
     records.receive(manifest);
@@ -174,6 +179,7 @@ final class VolumeInventory {
         asked.stream().map(probe -> new VolumeReport.Answer(probe, holds(probe.volume()))).toList();
     latest =
         volumes.stream()
+            .filter(volume -> !EngineVolumeNames.isStaged(volume.name()))
             .distinct()
             .sorted(
                 Comparator.comparing((Volumes.Held volume) -> volume.scope() == null)

@@ -67,6 +67,48 @@ class VolumeRecordsTest extends VolumeFixture {
     assertThat(disk("w1")).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"global, volume", "global, folder", "replicas, volume", "replicas, folder"})
+  void aMachineThatJoinsAgainGetsNoSecondRecordOfAName(String mode, String storage) {
+    actAsOperator();
+    set("m1", Availability.DRAIN);
+    ServiceSpec spec = storage.equals("folder") ? mounting(DB, FOLDER) : DB;
+    String name = spec.task().container().mounts().getFirst().source() + "@w1";
+    boolean isGlobal = mode.equals("global");
+    create(isGlobal ? spec.withMode(new ServiceMode.Global()) : onePerNode(spec.withReplicas(2)));
+    removeNode("w1");
+
+    join("w1", Map.of());
+    if (!isGlobal) {
+      scale(3);
+    }
+    assertThat(hosts("db")).containsExactly("w2");
+    assertReported("db", "which a new node of that name has replaced", "accept " + name);
+
+    if (!isGlobal) {
+      scale(2);
+    }
+    if (storage.equals("folder")) {
+      user.volumes().accept(name, "w1");
+    } else {
+      user.volumes().release(name);
+    }
+    settle();
+    assertThat(hosts("db")).containsExactlyInAnyOrder("w1", "w2");
+    assertThat(user.volumes().get(name).claims()).hasSize(1);
+  }
+
+  @Test
+  void aMachineThatJoinsAgainTakesOverTheRecordOfACacheThatItLacks() {
+    create(preferring(DB).withMode(new ServiceMode.Global()));
+    removeNode("w1");
+
+    join("w1", Map.of());
+
+    assertThat(hosts("db")).containsExactlyInAnyOrderElementsOf(NODES);
+    assertThat(user.volumes().list()).hasSameSizeAs(NODES);
+  }
+
   @Test
   void readersJobsAndOtherServicesRunBesideTheVolume() {
     createOn("w1", DB);
@@ -270,6 +312,49 @@ class VolumeRecordsTest extends VolumeFixture {
     user.volumes().accept("data", "w1");
     settle();
     assertThat(hosts("db")).containsExactly("w1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"accept", "delete"})
+  void aReleasedCopyThatItsNodeHasYetToListIsNotUsed(String remedy) {
+    createOn("w1", DB);
+    scale(0);
+    rebootWithoutDisk();
+    user.volumes().release("data");
+    set("m1", Availability.PAUSE);
+    set("w2", Availability.PAUSE);
+    settle();
+
+    copyTo("w1");
+    scale(1);
+    assertWaits("db", "node w1 has a former or released copy", "accept --scope acme data w1");
+
+    if (remedy.equals("accept")) {
+      user.volumes().accept("data", "w1");
+    } else {
+      disk("w1").clear();
+    }
+    settle();
+    assertThat(hosts("db")).containsExactly("w1");
+    assertThat(doctor()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFurtherReplicaTakesACopyThatWasMadeByHandOnlyAfterAccept(boolean isListed) {
+    createOn("w1", onePerNode(DB));
+    set("m1", Availability.PAUSE);
+
+    copyTo("w2");
+    if (isListed) {
+      settle();
+    }
+    scale(2);
+    assertWaits("db", "swarm4j volume accept --scope acme data");
+
+    user.volumes().accept("data", "w2");
+    settle();
+    assertThat(hosts("db")).containsExactlyInAnyOrder("w1", "w2");
   }
 
   @Test

@@ -229,7 +229,7 @@ public final class UnrecordedVolumes {
           holders.stream()
               .filter(node -> isSuccessor(tx, node, volume) && of(tx, node.id()).contains(key))
               .toList();
-      if (successors.size() == 1 && isAbandoned(tx, volume)) {
+      if (successors.size() == 1 && isAbandoned(tx, volume) && !VolumeTransfers.holds(tx, volume)) {
         Node node = successors.get(0);
         VolumeClaims.moveHome(tx, volume, node);
         VolumeCopies.setCreated(tx, VolumeClaims.on(tx, volume.scope(), volume.name(), node));
@@ -277,6 +277,21 @@ public final class UnrecordedVolumes {
         && node.hostname().equals(home == null ? volume.hostname() : home.hostname())
         && JoinOrder.joinedAfter(state, node, volume)
         && !volume.name().contains(volume.home().toString());
+  }
+
+  /**
+   * Returns the nodes that have replaced a record's down or removed node under its host name, and
+   * have no record of that volume. A second record on such a node would have the same {@linkplain
+   * Volume#qualifiedName name}.
+   */
+  static List<Node> successors(State state, Volume copy) {
+    return isAbandoned(state, copy)
+        ? state.nodes().stream()
+            .filter(node -> isSuccessor(state, node, copy))
+            .filter(
+                node -> VolumeClaims.on(state, copy.scope(), copy.name(), node).claims().isEmpty())
+            .toList()
+        : List.of();
   }
 
   private static boolean isAbandoned(State state, Volume volume) {
