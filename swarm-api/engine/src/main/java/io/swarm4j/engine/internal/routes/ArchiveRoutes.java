@@ -88,7 +88,7 @@ public final class ArchiveRoutes {
       throw new ApiException(400, "specify a path in the container, in the parameter path");
     }
     return new Place(
-        (ofTenant == null ? access.local() : Access.allScopes(access.local())).tasks(),
+        (ofTenant == null ? access.local() : access.local().scopes().open(task.scope())).tasks(),
         task.id().toString(),
         path.startsWith("/") ? path : "/" + path);
   }

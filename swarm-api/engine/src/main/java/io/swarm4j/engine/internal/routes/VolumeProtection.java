@@ -50,7 +50,9 @@ final class VolumeProtection {
    * Checks whether the volume that has the given name at this node's engine or runtime is claimed.
    */
   boolean covers(String name) {
-    return EngineVolumeNames.parse(name).filter(claimed).isPresent();
+    // A staging volume can be the only copy while a restore replaces the volume.
+    return EngineVolumeNames.isStaged(EngineVolumeNames.withoutPart(name))
+        || EngineVolumeNames.parse(name).filter(claimed).isPresent();
   }
 
   private static boolean isMember(Access access) {
