@@ -58,8 +58,16 @@ class LaggingFollowerRoutesTest {
       POST /containers/{id}/restart, POST /containers/{id}/stop, POST /containers/{id}/wait, \
       POST /exec/{id}/resize, POST /exec/{id}/start, POST /networks/{id}/disconnect, \
       POST /swarm/init, POST /swarm/join, POST /swarm/leave, POST /swarm/unlock, \
-      POST /swarm4j/backup, POST /swarm4j/doctor\
+      POST /swarm4j/backup, POST /swarm4j/doctor, PUT /containers/{id}/archive\
       """;
+
+  /**
+   * The routes that never return without the leader's verdict, which the follower then awaits in
+   * its own replica. They would block here, and {@link TransferRoutesTest} has the nodes that they
+   * need.
+   */
+  private static final List<String> AWAIT_THE_LEADER =
+      List.of("POST /swarm4j/volumes/{name}/move", "PUT /swarm4j/volumes/{name}/archive");
 
   /**
    * A test case for one route. The request is sent first to the leader and then to the follower.
@@ -279,6 +287,7 @@ class LaggingFollowerRoutesTest {
   @Test
   void everyRouteHasARowOrStoresNothing() {
     Set<String> decided = new TreeSet<>(List.of(STORE_NOTHING.split(", ")));
+    decided.addAll(AWAIT_THE_LEADER);
     rows.forEach(row -> decided.add(row.route()));
 
     try (Endpoint routes = new Endpoint(NodeSeat.embedded(leader, "m1"), false, null, false)) {

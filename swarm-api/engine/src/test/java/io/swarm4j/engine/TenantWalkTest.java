@@ -104,6 +104,9 @@ class TenantWalkTest {
       ADMINISTER POST /containers/{id}/exec {"Cmd":["cat"]}
       ADMINISTER POST /containers/{id}/attach?stream=1&stdout=1
       ADMINISTER POST /containers/{id}/resize?w=80&h=24
+      ADMINISTER HEAD /containers/{id}/archive?path=/
+      ADMINISTER GET /containers/{id}/archive?path=/
+      ADMINISTER PUT /containers/{id}/archive?path=/
       ADMINISTER POST /exec/{id}/start {"Detach":true}
       ADMINISTER POST /exec/{id}/resize?w=80&h=24
       ADMINISTER GET /exec/{id}/json
@@ -138,6 +141,9 @@ class TenantWalkTest {
       OPERATOR   POST /swarm4j/volumes/release
       OPERATOR   GET /swarm4j/volumes/restore
       OPERATOR   POST /swarm4j/volumes/restore
+      OPERATOR   POST /swarm4j/volumes/{name}/move?node=w1
+      ADMINISTER GET /swarm4j/volumes/{name}/archive?pause=1
+      ADMINISTER PUT /swarm4j/volumes/{name}/archive
       OPERATOR   GET /swarm4j/scopes
       OPERATOR   POST /swarm4j/scopes/policy?name=acme
       OPERATOR   POST /swarm4j/scopes/create?name=more
@@ -414,7 +420,7 @@ class TenantWalkTest {
         "GET:/ GET:/dashboard/ GET:/dashboard/state GET:/v1.47/dashboard/ GET:/metrics GET:/healthz"
             + " GET:/readyz POST:/build POST:/session POST:/commit POST:/images/create?fromImage=x"
             + " GET:/images/get POST:/volumes/create POST:/plugins/pull POST:/containers/web/start"
-            + " GET:/containers/web/archive?path=/ GET:/containers/web/export GET:/debug/pprof/"
+            + " GET:/containers/web/export GET:/debug/pprof/"
             + " GET://containers//x/../json/ GET:/v1.47/%63ontainers/x/changes";
     for (String request : closed.split(" ")) {
       String[] parts = request.split(":", 2);
