@@ -55,19 +55,30 @@ public final class ContainerFaultsCommand implements Callable<Integer> {
               + " power cut and a restart of the engine.")
   private boolean machines;
 
+  @Option(
+      names = "--moves",
+      description =
+          "Moves a database between three machines instead, with faults at the steps of the moves, and restores it from a backup.")
+  private boolean moves;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (seeds < 1) {
       System.err.println("container-faults: --seeds must be 1 or more, but is " + seeds);
       return 2;
     }
-    if (machines && (compose || release != null || !events.equals(List.of(Event.values())))) {
+    if ((machines && moves)
+        || ((machines || moves)
+            && (compose || release != null || !events.equals(List.of(Event.values()))))) {
       System.err.println(
-          "container-faults: --machines has its own program and events; omit --compose, --release and"
+          "container-faults: --machines and --moves each have their own program and events; choose one, and omit --compose, --release and"
               + " --events");
       return 2;
     }
     ContainerRun run = new ContainerRun(ExamplesHome.file(""), events, release);
+    if (moves) {
+      return checkMoves(run);
+    }
     int failed = 0;
     for (long each = seed; each < seed + seeds; each++) {
       System.out.println("seed " + each);
@@ -95,5 +106,28 @@ public final class ContainerFaultsCommand implements Callable<Integer> {
     }
     System.out.println((seeds - failed) + " of " + seeds + " sequences passed");
     return failed == 0 ? 0 : 1;
+  }
+
+  /** Plays all sequences on the same machines, whose start takes longer than a sequence. */
+  private int checkMoves(ContainerRun run) throws IOException, InterruptedException {
+    Path home = Files.createTempDirectory("swarm4j-machine");
+    try {
+      run.checkMoves(
+          home,
+          line -> System.out.println("  " + line),
+          sequence -> {
+            for (long each = seed; each < seed + seeds; each++) {
+              System.out.println("seed " + each);
+              sequence.play(each);
+            }
+          });
+    } catch (Violation violation) {
+      System.out.println("FAILED: " + violation.getMessage());
+      System.out.println("The logs and the disks are in " + home + ".");
+      return 1;
+    }
+    new DataFolder(home).close();
+    System.out.println(seeds + " of " + seeds + " sequences passed");
+    return 0;
   }
 }

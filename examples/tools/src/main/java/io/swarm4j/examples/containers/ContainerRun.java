@@ -88,6 +88,38 @@ record ContainerRun(Path examples, List<Event> events, @Nullable String release)
     }
   }
 
+  /** The events on one set of machines. */
+  interface Moves {
+    void play(MoveSequence sequence) throws IOException, InterruptedException;
+  }
+
+  /**
+   * Runs events on a database that can move between three machines.
+   *
+   * @throws Violation at the first broken promise
+   */
+  void checkMoves(Path home, Consumer<String> report, Moves moves)
+      throws IOException, InterruptedException {
+    try (Lan lan = new Lan(examples);
+        FleetMember first = new FleetMember(examples, home, lan, 1);
+        FleetMember second = new FleetMember(examples, home, lan, 2);
+        FleetMember third = new FleetMember(examples, home, lan, 3)) {
+      List<FleetMember> members = List.of(first, second, third);
+      for (FleetMember member : members) {
+        member.installDatabaseNode();
+      }
+      try (Witness witness =
+          new Witness(
+              members.stream().map(each -> each.machine).toList(),
+              "volume=" + DatabaseNode.VOLUME)) {
+        MoveSequence sequence = new MoveSequence(members, witness, report);
+        sequence.begin();
+        moves.play(sequence);
+        report.accept(witness.summary());
+      }
+    }
+  }
+
   private Machine install(Path home) throws IOException, InterruptedException {
     Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxr-xr-x"));
     Machine machine = new Machine(examples, home);

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One machine with the program of {@code docs/containers-on-several-machines.md}. The program gets
  * a worker service, which writes to the database, and two further commands, and its front service
- * resolves the name {@code hello} again every second, from one lasting socket.
+ * resolves the name {@code hello} again every second, from one lasting socket. For a {@link
+ * MoveSequence}, the program is a {@link DatabaseNode} instead.
  */
 final class FleetMember implements AutoCloseable {
   static final int COUNT = 3;
@@ -44,6 +45,7 @@ final class FleetMember implements AutoCloseable {
   private List<String> command = List.of();
   private @Nullable Launch launch;
   private int launches;
+  private String swarm4j = "";
 
   FleetMember(Path examples, Path home, Lan lan, int number) throws IOException {
     this.examples = examples;
@@ -64,10 +66,7 @@ final class FleetMember implements AutoCloseable {
     source = replace(source, ".withReplicas(3)", RESOLVER + ".withReplicas(3)");
     source =
         replace(source, "proxy_pass http://hello;", "set $name hello; proxy_pass http://$name;");
-    List<String> words = new ArrayList<>(List.of("env", "--chdir", "/srv"));
-    words.addAll(
-        List.of("SWARM_SECRET=a secret that only the checker uses", "DB_PASSWORD=checker"));
-    words.addAll(
+    use(
         new Programs(examples, machine)
             .command(
                 "Machine",
@@ -75,6 +74,29 @@ final class FleetMember implements AutoCloseable {
                 null,
                 "-Ddb.image=localhost/shop/postgres",
                 "-Dnginx.image=localhost/shop/nginx"));
+  }
+
+  /** Boots the machine for the first time, with a {@link DatabaseNode} as its program. */
+  void installDatabaseNode() throws IOException, InterruptedException {
+    machine.install("machines");
+    Programs programs = new Programs(examples, machine);
+    swarm4j = String.join(" ", programs.command("io.swarm4j.server.Main"));
+    use(programs.command(DatabaseNode.class.getName()));
+  }
+
+  /**
+   * Returns the line of the shell that runs the command {@code swarm4j} beside a {@link
+   * DatabaseNode}.
+   */
+  String swarm4j(String arguments) {
+    return swarm4j + " " + arguments;
+  }
+
+  private void use(List<String> program) {
+    List<String> words = new ArrayList<>(List.of("env", "--chdir", "/srv"));
+    words.addAll(
+        List.of("SWARM_SECRET=a secret that only the checker uses", "DB_PASSWORD=checker"));
+    words.addAll(program);
     words.add(address() + ":2377");
     words.add(
         IntStream.rangeClosed(1, COUNT)

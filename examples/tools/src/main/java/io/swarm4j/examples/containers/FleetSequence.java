@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  */
 final class FleetSequence {
   private static final Duration LIMIT = Duration.ofMinutes(3);
-  private static final long POLL_MILLIS = 500;
+  private static final long POLL_MILLIS = 250;
   private static final int CONTAINERS = 8;
 
   /** The time in which the other machines must stop choosing a task that cannot serve. */
@@ -40,7 +40,7 @@ final class FleetSequence {
    */
   private record Promise(long mayFailUntil, boolean keepsContainers) {}
 
-  private interface Condition {
+  interface Condition {
     boolean holds() throws IOException, InterruptedException;
   }
 
@@ -228,7 +228,7 @@ final class FleetSequence {
     return homes.get(0);
   }
 
-  private static void await(String otherwise, Condition condition)
+  static void await(String otherwise, Condition condition)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + LIMIT.toNanos();
     while (!condition.holds()) {

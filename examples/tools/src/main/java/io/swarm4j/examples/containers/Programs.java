@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,15 @@ final class Programs {
     List<Path> path = new ArrayList<>(release == null ? checkout : List.of(jarOf(release)));
     path.addAll(libraries);
     path.add(compile(main, source, path));
+    return command(main, path, flags);
+  }
+
+  /** Returns the command that runs a class of this JVM's class path. */
+  List<String> command(String main) {
+    return command(main, Stream.concat(checkout.stream(), libraries.stream()).toList());
+  }
+
+  private List<String> command(String main, List<Path> path, String... flags) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));

@@ -7,8 +7,10 @@ import java.net.URLEncoder;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Pattern;
@@ -23,9 +25,10 @@ final class Witness implements AutoCloseable {
   private static final long PAUSE_MILLIS = 300;
   private static final Pattern NAME = Pattern.compile("\"Names\":\\[\"/([^\"]+)");
 
+  private final List<Machine> machines;
   private final Machine machine;
   private final String databaseFilter;
-  private final Set<Integer> confirmed = new ConcurrentSkipListSet<>();
+  private final NavigableSet<Integer> confirmed = new ConcurrentSkipListSet<>();
   private final Thread writer = new Thread(this::write, "witness");
   private volatile @Nullable String fault;
   private volatile boolean closed;
@@ -36,7 +39,13 @@ final class Witness implements AutoCloseable {
    * @param databaseFilter the filter of {@code docker ps} that selects the database's servers
    */
   Witness(Machine machine, String databaseFilter) {
-    this.machine = machine;
+    this(List.of(machine), databaseFilter);
+  }
+
+  /** Starts to write rows to a database that may run on any of several machines. */
+  Witness(List<Machine> machines, String databaseFilter) {
+    this.machines = machines;
+    this.machine = machines.getFirst();
     this.databaseFilter = databaseFilter;
     writer.setDaemon(true);
     writer.start();
@@ -47,7 +56,8 @@ final class Witness implements AutoCloseable {
     try {
       List<String> before = List.of();
       for (int row = 1; !closed; Thread.sleep(PAUSE_MILLIS)) {
-        List<String> servers = servers();
+        Map<String, Machine> places = places();
+        List<String> servers = List.copyOf(places.keySet());
         // The engine can still list a container that has just exited, so one listing is no proof.
         if (servers.stream().filter(before::contains).count() > 1) {
           fault = "the database's volume has the servers " + String.join(" and ", servers);
@@ -56,7 +66,10 @@ final class Witness implements AutoCloseable {
         for (String server : servers) {
           String insert = "create table if not exists ledger (n int); insert into ledger values ";
           SqlSession session = sessions.remove(server);
-          session = session == null ? new SqlSession(machine, server) : session;
+          session =
+              session == null
+                  ? new SqlSession(Objects.requireNonNull(places.get(server)), server)
+                  : session;
           if (session.insert(insert + "(" + row + ")")) {
             confirmed.add(row);
             sessions.put(server, session);
@@ -75,15 +88,54 @@ final class Witness implements AutoCloseable {
 
   /** Returns the names of the database's running containers, or none if the engine is away. */
   List<String> servers() {
+    return List.copyOf(places().keySet());
+  }
+
+  boolean hasServerOn(Machine home) {
+    return places().containsValue(home);
+  }
+
+  private Map<String, Machine> places() {
     String filter = "{\"" + databaseFilter.replace("=", "\":[\"") + "\"]}";
-    String listing =
-        machine.askEngine("/containers/json?filters=" + URLEncoder.encode(filter, UTF_8));
-    return NAME.matcher(listing).results().map(name -> name.group(1)).toList();
+    Map<String, Machine> places = new TreeMap<>();
+    for (Machine each : machines) {
+      String listing =
+          each.askEngine("/containers/json?filters=" + URLEncoder.encode(filter, UTF_8));
+      NAME.matcher(listing).results().forEach(name -> places.put(name.group(1), each));
+    }
+    return places;
+  }
+
+  /** Returns the number of the last confirmed row, or 0 if there is none. */
+  int lastRow() {
+    return confirmed.isEmpty() ? 0 : confirmed.last();
+  }
+
+  /** Waits until a server confirms a further row. */
+  void awaitRow() throws IOException, InterruptedException {
+    int last = lastRow();
+    FleetSequence.await("the database confirms no row", () -> lastRow() > last);
+  }
+
+  /** Stops expecting the rows that a restore discards. No server may be running. */
+  void forgetRowsAfter(int row) {
+    confirmed.tailSet(row, false).clear();
+  }
+
+  /** Returns the rows that the only server has. */
+  List<Integer> storedRows() throws IOException, InterruptedException {
+    Machine.Result stored = sql(servers().getFirst(), "select n from ledger");
+    if (!stored.succeeded()) {
+      throw new Violation("the database cannot be read: " + stored.output());
+    }
+    return stored.output().lines().map(Integer::valueOf).toList();
   }
 
   private Machine.Result sql(String server, String statement)
       throws IOException, InterruptedException {
-    return machine.attempt("docker exec " + server + " psql -U postgres -Atc '" + statement + "'");
+    return places()
+        .getOrDefault(server, machine)
+        .attempt("docker exec " + server + " psql -U postgres -Atc '" + statement + "'");
   }
 
   /**

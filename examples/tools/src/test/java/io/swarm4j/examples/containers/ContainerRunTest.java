@@ -31,6 +31,16 @@ class ContainerRunTest {
     assertThatCode(() -> run.check(1, home, System.out::println)).doesNotThrowAnyException();
   }
 
+  /** The start of three machines is too slow for the check of each change. */
+  @Test
+  @Tag("engines")
+  void databaseKeepsItsRowsThroughMovesAndARestore() {
+    ContainerRun run = new ContainerRun(ExamplesHome.file(""), List.of(), null);
+
+    assertThatCode(() -> run.checkMoves(home, System.out::println, sequence -> sequence.play(12)))
+        .doesNotThrowAnyException();
+  }
+
   @Test
   void composeFileKeepsWhatDockerComposeKeeps() {
     List<Event> events = List.of(Event.REBOOT, Event.CLOSE, Event.MOVED_TAG, Event.DOCKER_STOP);
