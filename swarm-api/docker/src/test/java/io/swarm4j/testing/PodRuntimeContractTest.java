@@ -1,19 +1,31 @@
 package io.swarm4j.testing;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.agent.Container;
 import io.swarm4j.agent.HealthCallback;
 import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.internal.TaskStorage;
+import io.swarm4j.agent.internal.VolumeStorage;
+import io.swarm4j.archive.internal.TarEntry;
+import io.swarm4j.archive.internal.TarReader;
+import io.swarm4j.archive.internal.TarWriter;
 import io.swarm4j.docker.DockerRuntimeContractTest;
 import io.swarm4j.docker.TlsEngine;
 import io.swarm4j.docker.internal.pod.TestPods;
 import io.swarm4j.internal.ContainerRuntimes;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck.Probe;
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.time.Time;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -96,5 +108,31 @@ class PodRuntimeContractTest extends RuntimeContract {
     assertThat(ENGINE.host().docker("inspect", "-f", "{{json .HostConfig.LogConfig.Config}}", id))
         .contains("\"max-size\":\"10485760\"", "\"max-file\":\"3\"");
     assertThat(run(TestTask.of(program(TestProgram.FLOOD, "5000")))).hasSize(5000);
+  }
+
+  @Test
+  void volumeOfTheSessionIsReadDuringAPauseAndReplacedAfterTheTask() throws Exception {
+    VolumeStorage storage = VolumeStorage.Provider.of(runtime(), "", false).getFirst();
+    VolumeStorage.Name volume = new VolumeStorage.Name("", null, "rows");
+    ContainerSpec spec =
+        program(TestProgram.SLEEPER).withMounts(List.of(Mount.volume("rows", "/data")));
+    Container first = ready(TestTask.of(spec));
+    TaskStorage files = (TaskStorage) first;
+    TarEntry row = TarEntry.of("row", TarEntry.Kind.FILE, 0600, Instant.EPOCH).withSize(1);
+    files.unpack("/data", sink -> sink.add(row, new ByteArrayInputStream(new byte[] {'a'})));
+    ByteArrayOutputStream tar = new ByteArrayOutputStream();
+
+    await(files.pause());
+    TarWriter.write(storage.read(volume), tar);
+    await(first.stop(Duration.ofSeconds(1)));
+    VolumeStorage.Layout layout = storage.describe(volume).orElseThrow();
+    storage.delete(volume);
+    storage.create(volume, layout, new TarReader(new ByteArrayInputStream(tar.toByteArray())));
+
+    List<String> rows = new ArrayList<>();
+    ((TaskStorage) ready(TestTask.of(spec)))
+        .read("/data/row")
+        .forEach((_, content) -> rows.add(new String(content.readAllBytes(), UTF_8)));
+    assertThat(rows).containsExactly("a");
   }
 }

@@ -2,6 +2,7 @@ package io.swarm4j.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.engine.internal.TaskContainers;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node.NodeRole;
@@ -67,6 +68,21 @@ class WorkerVolumesTest {
 
   private static EngineApi apiOf(SwarmNode node) {
     return EngineApi.of(NodeSeat.of(node)).openTcp(new InetSocketAddress("127.0.0.1", 0)).start();
+  }
+
+  @Test
+  void workerServesTheFilesOfItsOwnTask() {
+    try (SwarmNode manager = node("m1");
+        SwarmNode worker = node("w1")) {
+      startDatabase(manager, worker);
+      String task = TaskContainers.id(manager.swarm().tasks().get("db.1"));
+      try (EngineApi api = EngineApi.of(worker).openTcp(TenantFixture.ANY_PORT).start()) {
+        Requests.Answer answer =
+            new Requests(api.hosts().getFirst()).get("/containers/" + task + "/archive?path=/data");
+
+        assertThat(answer.status()).as(answer.message()).isEqualTo(200);
+      }
+    }
   }
 
   @Test

@@ -169,7 +169,12 @@ public abstract class EngineTask extends SteppedContainer implements EngineConta
         .work()
         .callWithin(timeout, () -> runProbe(probe, timeout), () -> ProbeResult.late(timeout))
         .exceptionally(failure -> new ProbeResult(false, 1, EngineFailures.text(failure)))
-        .thenApply(result -> isCommand ? lastCommandProbe = result : result);
+        .thenApply(result -> {
+          if (isCommand) {
+            lastCommandProbe = result;
+          }
+          return result;
+        });
   }
 
   /**

@@ -94,7 +94,9 @@ public final class VolumeHelpers {
    */
   Helper open(List<String> volumes, boolean readOnly) throws IOException {
     for (String volume : volumes) {
-      EngineVolumes.inspect(engine, volume).orElseThrow(() -> missing(volume));
+      if (EngineVolumes.inspect(engine, volume).isEmpty()) {
+        throw missing(volume);
+      }
     }
     Helper helper = new Helper();
     inUse.add(helper.name);
