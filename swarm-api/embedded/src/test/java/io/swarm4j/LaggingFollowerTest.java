@@ -80,9 +80,19 @@ class LaggingFollowerTest {
           Map.entry(Scopes.class, "get list open"),
           Map.entry(Records.class, "find get kind list watch"),
           Map.entry(Rebalance.class, "await last plan"),
-          Map.entry(SwarmVolumes.class, "checkRestore explain get list"),
+          Map.entry(
+              SwarmVolumes.class, "archive archivePausingWriters checkRestore explain get list"),
           // These go to the task's node.
-          Map.entry(Tasks.class, "attach exec explain get kill list logs signal stop usage"));
+          Map.entry(
+              Tasks.class,
+              "archive attach copyFrom copyTo exec explain extract get kill list logs signal stop usage"));
+
+  /**
+   * The methods that return only after the leader and a node have carried them out. These managers
+   * have no nodes with files.
+   */
+  private static final List<String> AWAIT_THE_LEADER =
+      List.of("SwarmVolumes.move", "SwarmVolumes.restore");
 
   private static final ServiceSpec WEB = ServiceSpec.of("web", "web:1").withReplicas(0);
   private static final SecretSpec KEY = SecretSpec.of("key", "hush");
@@ -170,6 +180,7 @@ class LaggingFollowerTest {
     Runnable unlabel = () -> leader.nodes().update("w1", spec -> spec.withLabels(Map.of()));
     row("Nodes.availability", s -> s.nodes().availability("w1", Availability.PAUSE), activate);
     row("Nodes.drain", s -> s.nodes().drain("w1", MOMENT), activate);
+    row("Nodes.drainWithVolumes", s -> s.nodes().drainWithVolumes("w1", MOMENT), activate);
     row("Nodes.apply", s -> s.nodes().apply(leader.nodes().planDrain("w1", MOMENT)), activate);
     row("Nodes.update", s -> s.nodes().update("w1", spec -> spec.withLabels(LABELS)), unlabel);
     row(
@@ -547,6 +558,7 @@ class LaggingFollowerTest {
     Set<String> decided = new TreeSet<>();
     Set<String> methods = new TreeSet<>();
     rows.forEach(row -> decided.add(row.method()));
+    decided.addAll(AWAIT_THE_LEADER);
     STORE_NOTHING.forEach((type, names) -> {
       Stream.of(names.split(" ")).forEach(name -> decided.add(type.getSimpleName() + "." + name));
       for (Method method : type.getMethods()) {

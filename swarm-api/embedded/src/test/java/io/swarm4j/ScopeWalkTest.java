@@ -54,7 +54,7 @@ class ScopeWalkTest {
   static {
     decide(Decision.CLOSED, Swarm.class, "audit auditReport counts doctor faults finishUpgrade");
     decide(Decision.CLOSED, Swarm.class, "nodes rebalance scopes update workers");
-    decide(Decision.CLOSED, SwarmVolumes.class, "checkRestore confirmRestore");
+    decide(Decision.CLOSED, SwarmVolumes.class, "checkRestore confirmRestore move");
     decide(Decision.PART, Swarm.class, "configs history jobs knownHistory networks secrets");
     decide(Decision.PART, Swarm.class, "records services stacks tasks volumes");
     decide(Decision.PART, Services.class, "asGiven");
@@ -79,6 +79,8 @@ class ScopeWalkTest {
     confined(Swarm.class, "control transact");
     confined(Records.class, "find get kind list put remove watch");
     confined(SwarmVolumes.class, "accept delete explain get list release");
+    confined(SwarmVolumes.class, "archive archivePausingWriters restore");
+    confined(Tasks.class, "archive copyFrom copyTo extract");
     confined(History.class, "at between during firstRevision firstTime of ofNode ofService ofTask");
   }
 

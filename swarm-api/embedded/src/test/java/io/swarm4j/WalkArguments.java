@@ -20,6 +20,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.store.View;
 import io.swarm4j.stream.LogQuery;
+import java.io.InputStream;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -140,6 +141,7 @@ final class WalkArguments {
             LogQuery.ALL,
             ExecSpec.of(List.of("true")),
             ExecStreams.none(),
+            InputStream.nullInputStream(),
             List.of("true"),
             Map.of())
         .filter(type::isInstance)

@@ -239,11 +239,15 @@ final class Rules {
   static ArchRule everySuccessorPassesTheGate() {
     return CompositeArchRule.of(
             onlyCall("TaskWrites|AssignmentRouter|Leases", Task.class, "withDesiredState"))
-        .and(onlyCall("NewTasks|SchedulingTurns|NetworkStateProjection", Task.class, "<init>"))
+        .and(
+            onlyCall(
+                "NewTasks|SchedulingTurns|NetworkStateProjection|VolumeFilesApi",
+                Task.class,
+                "<init>"))
         .and(onlyCall("GuestTasks|TaskAllocations", TaskBuilder.class, "build"))
         .and(
             onlyCall(
-                "Leases|Orphans|TaskWrites|NewTasks|TaskAllocations|SchedulingTurns|GuestTasks|IdealNodes|NetworkStateProjection|PreviousRun",
+                "Leases|Orphans|TaskWrites|NewTasks|TaskAllocations|SchedulingTurns|GuestTasks|IdealNodes|NetworkStateProjection|PreviousRun|VolumeFilesApi",
                 TaskStatus.class,
                 "<init>|of|withState|advance"))
         .and(onlyCall("NodesApi", Orphans.class, "orphanAll"))
@@ -295,17 +299,17 @@ final class Rules {
   static ArchRule onlyListedClassesAccessAllScopes() {
     return CompositeArchRule.of(
             onlyCall(
-                "RequestReceipts|RequestLedger|NewRequest|QueueReport|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|FailedStarts|ScenarioApplication|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|DoctorApi|Home|VolumeCatalog|DataPolicies|WriterWarnings|NodeProcess|SpreadNotices|CommitBatch",
+                "RequestReceipts|RequestLedger|NewRequest|QueueReport|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|FailedStarts|ScenarioApplication|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeFilesApi|NodesApi|NodeExplainer|DoctorApi|Home|VolumeCatalog|DataPolicies|WriterWarnings|NodeProcess|SpreadNotices|CommitBatch",
                 Confinement.class,
                 "whole"))
         .and(
             onlyCall(
-                "Host|VolumesApi|QuotaReport|Registers|ControllerHost|Draft|NetworksApi|ScenarioApplication|EndedServices",
+                "Host|VolumesApi|VolumeFilesApi|ArchiveStream|QuotaReport|Registers|ControllerHost|Draft|NetworksApi|ScenarioApplication|EndedServices",
                 Host.class,
                 "whole"))
         .and(
             onlyCall(
-                "LastSlots|ServerClaims|StorageClaims|TaskGrants|VolumeCopies|VolumeMarks|VolumeProbes",
+                "LastSlots|ServerClaims|StorageClaims|TaskGrants|VolumeCopies|VolumeMarks|VolumeProbes|VolumeTransfers",
                 RecordKind.class,
                 "fromAnyScope"))
         .because("a new caller needs a review, and a row in ScopeWalkTest");

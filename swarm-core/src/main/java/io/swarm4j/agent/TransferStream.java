@@ -60,7 +60,8 @@ final class TransferStream implements TaskStreams.OpenStream {
   private volatile boolean ended;
   private boolean working;
   private long consumed;
-  private Timer watch = Timer.NONE;
+  private boolean closed;
+  private Timer watch;
 
   /**
    * Creates a stream whose input gets the window {@code window}, or that has no input if it is 0.
@@ -70,7 +71,9 @@ final class TransferStream implements TaskStreams.OpenStream {
     this.out = out;
     this.window = window;
     this.outlet =
-        new OutputSender<>(loop, credit, piece -> piece.bytes().length, FromTask.Output::new, out);
+        new OutputSender<>(
+            loop, credit, piece -> piece.bytes().length, FromTask.Output::new, this::send);
+    this.watch = loop.schedule(IDLE_CHECK, this::checkIdle);
     this.input = new InputPipe(this::consumed);
   }
 
@@ -99,7 +102,6 @@ final class TransferStream implements TaskStreams.OpenStream {
     } else if (window > 0) {
       outlet.mark(new FromTask.InputCredit(threads == null ? Integer.MAX_VALUE : window));
     }
-    watch = loop.schedule(IDLE_CHECK, this::checkIdle);
     if (threads == null && window > 0) {
       waitingSince = MonotonicTime.now(loop);
       Callbacks.thenRun(inputEnd, () -> start(loop, work));
@@ -153,9 +155,22 @@ final class TransferStream implements TaskStreams.OpenStream {
   private void returned(Outcome outcome) {
     working = false;
     if (!ended) {
+      waitingSince = MonotonicTime.now(loop); // The last output may still need credit.
       outlet.mark(new FromTask.End(outcome));
     }
     release();
+  }
+
+  private void send(FromTask part) {
+    if (part instanceof FromTask.End) {
+      close();
+    }
+    out.accept(part);
+  }
+
+  private void close() {
+    closed = true;
+    watch.cancel();
   }
 
   private void consumed(long bytes) {
@@ -171,13 +186,14 @@ final class TransferStream implements TaskStreams.OpenStream {
     if (since != null && since.plus(IDLE_LIMIT).isBefore(MonotonicTime.now(loop))) {
       fail(Cause.TIMED_OUT, "the transfer was given up, because no bytes have moved for a minute");
     } else {
+      out.accept(new FromTask.InputCredit(0)); // This shows the leader that the stream is alive.
       watch = loop.schedule(IDLE_CHECK, this::checkIdle);
     }
   }
 
-  /** Ends the stream with a failure, unless it has ended. */
+  /** Ends the stream with a failure, unless the manager has its outcome or has cancelled it. */
   void fail(Cause cause, String text) {
-    if (!ended) {
+    if (!closed) {
       cancel();
       out.accept(new FromTask.End(new Outcome.Failed(cause, text)));
     }
@@ -199,6 +215,7 @@ final class TransferStream implements TaskStreams.OpenStream {
   @Override
   public void cancel() {
     ended = true;
+    close();
     outlet.close();
     synchronized (interrupts) {
       if (worker != null) {
@@ -210,7 +227,6 @@ final class TransferStream implements TaskStreams.OpenStream {
 
   private void release() {
     ended = true;
-    watch.cancel();
     input.close();
     released.complete(null);
     if (!working) {

@@ -16,6 +16,7 @@ import io.swarm4j.archive.internal.TarReader;
 import io.swarm4j.archive.internal.TarWriter;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.time.Chance;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -166,9 +167,15 @@ record VolumeFiles(VolumeStorage storage, Name volume) {
   private void requireRoom(Target target, long needed) throws IOException {
     AtomicLong missing = new AtomicLong(needed);
     try {
-      storage.read(volume).forEach((entry, _) -> missing.addAndGet(-sizeOnDisk(entry)));
-    } catch (IOException absentOrDamaged) {
-      // Such a volume frees only what could be counted, but may still be restored.
+      storage
+          .read(volume)
+          .forEach((entry, _) -> {
+            if (missing.addAndGet(-sizeOnDisk(entry)) <= 0) {
+              throw new EOFException();
+            }
+          });
+    } catch (IOException _) {
+      // Enough has been counted, or the volume is missing or damaged and frees only that much.
     }
     if (missing.get() <= 0) {
       return;

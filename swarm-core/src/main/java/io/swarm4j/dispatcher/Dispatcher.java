@@ -67,6 +67,7 @@ public final class Dispatcher implements Reconciler {
   private final StreamSwitch streams = new StreamSwitch();
   private final Sessions sessions = new Sessions(streams);
   private final TaskConnections connections;
+  private final NodeStreams transfers;
   private final VolumeMover mover;
   private final UsageLedger ledger = new UsageLedger();
   private final NodeLiveness liveness;
@@ -94,7 +95,8 @@ public final class Dispatcher implements Reconciler {
     this.store = store;
     this.loop = loop;
     this.connections = new TaskConnections(store, loop, streams);
-    this.mover = new VolumeMover(store, loop, streams);
+    this.transfers = new WatchedTransfers(streams, loop);
+    this.mover = new VolumeMover(store, loop, transfers);
     this.clocks = new ClockVotes(store, loop);
     this.liveness = new NodeLiveness(store, loop, sessions, managers);
     this.leases = new Leases(store, loop, sessions, liveness::leaseExpired);
@@ -142,6 +144,8 @@ public final class Dispatcher implements Reconciler {
         return part -> {};
       } else if (request instanceof TaskRequest.Transfer(FileRequest.Stage stage)) {
         return mover.stage(node, stage, receiver);
+      } else if (request instanceof TaskRequest.Transfer) {
+        return transfers.open(node, request, credit, receiver);
       }
       return streams.open(node, request, credit, receiver);
     };

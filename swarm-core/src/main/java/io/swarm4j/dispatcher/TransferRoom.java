@@ -53,13 +53,16 @@ final class TransferRoom {
       boolean runs =
           tx.tasksOf(service.id()).stream()
               .anyMatch(task -> task.isDesiredAlive() && !task.state().isTerminal());
+      boolean isExcluded =
+          !service.spec().task().placement().constraints().stream()
+              .allMatch(each -> each.matches(to));
       String reason =
-          !service.spec().task().placement().allows(to)
+          isExcluded
               ? DataRemedies.excludedBy(service.spec(), to)
               : !scheduler.allows(service.spec(), to)
                       || (runs
                           && scheduler.firstWithRoom(tx, service, List.of(to), running) == null)
-                  ? "lacks the platform, the image, the resources, the ports or the neighbours that service "
+                  ? "lacks the platform, the pool, the image, the resources, the ports or the neighbours that service "
                       + service.name()
                       + " needs"
                   : "";

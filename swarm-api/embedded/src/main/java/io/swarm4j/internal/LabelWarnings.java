@@ -40,7 +40,7 @@ public final class LabelWarnings {
     add(SERVICE, "", "dns.members scopes.router on-disconnect storage.single-writer");
     add(SERVICE, "", "storage.multi-writer");
     add(SERVICE, "", "worker worker.version worker.declaration worker.seen worker.paused");
-    add(NODE, "", "pool reserved.cpus reserved.memory cpu.overcommit drain.timeout");
+    add(NODE, "", "pool reserved.cpus reserved.memory cpu.overcommit drain.timeout drain.volumes");
     add(NODE, "", "drained-until-restart replaced fenced");
   }
 

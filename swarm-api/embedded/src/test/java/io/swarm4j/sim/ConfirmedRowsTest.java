@@ -74,6 +74,8 @@ class ConfirmedRowsTest {
   /** Replays seeds that once revealed a bug. */
   @ParameterizedTest(name = "{0}, seed {1}: {2}")
   @CsvSource({
+    "TRANSFERS, 15, a move read a volume while a withdrawn task was stopping",
+    "TRANSFERS, 293, a move waited for ever after its request was lost",
     "OPERATIONS, 90000046, a server yielded to the finished task of its own slot",
     "OPERATIONS, 90002092, an invariant missed a release whose commit recorded the volume again",
     "OUTAGES, 91000052, a service resumed in a slot whose task awaited its removal on a down node",

@@ -71,7 +71,7 @@ import org.slf4j.LoggerFactory;
  * <p>The runtime owns its data folder, an event loop, and worker threads for blocking calls. It is
  * thread-safe.
  */
-public final class ProcessRuntime implements Runtime, VolumeStorage.Provider {
+public final class ProcessRuntime implements Runtime {
   /**
    * The engine label of a node that shows how resource limits are enforced. Its value is {@code v1}
    * or {@code v2} for the version of control groups, or {@code none} if limits are not enforced.
@@ -153,7 +153,7 @@ public final class ProcessRuntime implements Runtime, VolumeStorage.Provider {
       if (scope == null && extension != null) {
         extension.deleteVolume(name);
       }
-      return new VolumeFolders(data.volumes(scope), work).delete(name);
+      return new VolumeFolders(data.volumes(scope), work, this::storages).delete(name);
     });
   }
 
@@ -200,8 +200,7 @@ public final class ProcessRuntime implements Runtime, VolumeStorage.Provider {
             .faults();
   }
 
-  @Override
-  public List<VolumeStorage> storages(String image, boolean ofProject) {
+  private List<VolumeStorage> storages(String image, boolean ofProject) {
     ProcessExtension present = extension;
     return List.of(
         present == null
@@ -212,7 +211,7 @@ public final class ProcessRuntime implements Runtime, VolumeStorage.Provider {
 
   @Override
   public Volumes volumes() {
-    return new VolumeFolders(data.volumes(), work);
+    return new VolumeFolders(data.volumes(), work, this::storages);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.swarm4j.process;
 
 import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.Volumes;
+import io.swarm4j.agent.internal.VolumeStorage;
 import io.swarm4j.store.internal.LocalFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -19,7 +20,12 @@ import java.util.concurrent.CompletionStage;
  * @param root the parent folder of the volumes, which does not exist until the first volume is
  *     created
  */
-record VolumeFolders(Path root, BlockingWork work) implements Volumes {
+record VolumeFolders(Path root, BlockingWork work, VolumeStorage.Provider files)
+    implements Volumes, VolumeStorage.Provider {
+  @Override
+  public List<VolumeStorage> storages(String image, boolean ofProject) {
+    return files.storages(image, ofProject);
+  }
 
   @Override
   public CompletionStage<List<Volume>> list() {

@@ -1,11 +1,14 @@
 package io.swarm4j.agent.internal;
 
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.Volumes;
 import io.swarm4j.archive.internal.Archive;
 import io.swarm4j.model.ScopeId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +20,34 @@ import org.jspecify.annotations.Nullable;
  * of an exception is shown to the user. Implementations must be thread-safe.
  */
 public interface VolumeStorage {
-  /** A runtime that has storages. */
+  /**
+   * A runtime that has storages. A public runtime returns one from {@link Runtime#volumes} instead.
+   */
   interface Provider {
+    /**
+     * Returns the volumes of a runtime whose engine lists and deletes them, and that has this
+     * storage.
+     */
+    static Volumes ofEngine(VolumeStorage storage) {
+      record OfEngine(VolumeStorage storage) implements Volumes, Provider {
+        @Override
+        public CompletionStage<List<Volume>> list() {
+          return NONE.list();
+        }
+
+        @Override
+        public CompletionStage<Boolean> remove(String name) {
+          return NONE.remove(name);
+        }
+
+        @Override
+        public List<VolumeStorage> storages(String image, boolean ofProject) {
+          return List.of(storage);
+        }
+      }
+      return new OfEngine(storage);
+    }
+
     /**
      * Returns the storages of a runtime, beginning with the one that a task would use.
      *
@@ -28,8 +57,9 @@ public interface VolumeStorage {
     List<VolumeStorage> storages(String image, boolean ofProject);
 
     /** Returns the storages of any runtime, of which there may be none. */
-    static List<VolumeStorage> of(Object runtime, String image, boolean ofProject) {
-      return runtime instanceof Provider provider ? provider.storages(image, ofProject) : List.of();
+    static List<VolumeStorage> of(Runtime runtime, String image, boolean ofProject) {
+      Object source = runtime instanceof Provider ? runtime : runtime.volumes();
+      return source instanceof Provider provider ? provider.storages(image, ofProject) : List.of();
     }
   }
 

@@ -57,8 +57,9 @@ public sealed interface TaskRequest {
   record Connect(TaskId task, int port, Duration drain) implements TaskRequest {}
 
   /**
-   * Requests an operation on files. The node grants all credit for input explicitly, and a
-   * successful stream ends with {@link FromTask.Outcome.Transferred}.
+   * Requests an operation on files. The node grants all credit for input explicitly, and grants 0
+   * bytes every few seconds as a sign of life. A successful stream ends with {@link
+   * FromTask.Outcome.Transferred}.
    */
   @SinceLevel(13)
   record Transfer(FileRequest request) implements TaskRequest {

@@ -90,11 +90,9 @@ record VolumeFilesApi(Host host, boolean isOperator, String volume) {
   private void requireOperator() {
     if (!isOperator) {
       throw new PermissionDeniedException(
-          "only the operator chooses a node, and names this volume "
+          "only the operator chooses a node; have the operator name the volume with its scope, as in "
               + host.scope()
-              + "/"
-              + volume
-              + " for that");
+              + "/data");
     }
   }
 
