@@ -77,6 +77,7 @@ final class VolumeMover implements Reconciler {
     private final VolumeTransfer transfer;
     private final TransferCalls calls =
         new TransferCalls(streams, loop, node -> VolumeTransfer.hostname(store.view(), node));
+    private boolean committed;
     private boolean begun;
 
     /** Ends the caller's stream of a staging, once the caller has opened it. */
@@ -146,7 +147,6 @@ final class VolumeMover implements Reconciler {
         VolumeTransfers.fail(tx, transfer, lost);
       }
       follow(transfer.id(), VolumeTransfers.find(tx, transfer.id()));
-      newControl.again();
     }
   }
 
@@ -188,8 +188,24 @@ final class VolumeMover implements Reconciler {
         step.after(
             transfer.failure() == null ? KEEP_SUCCESS : KEEP_FAILURE,
             (tx, _) -> VolumeTransfers.forget(tx, id));
+      } else {
+        start(step);
       }
     }
+  }
+
+  /**
+   * Lets a step advance once its phase is committed, together with the orders to stop its tasks.
+   */
+  private void start(Step step) {
+    Control current = Objects.requireNonNull(control);
+    steps.put(step.transfer.id(), step);
+    Callbacks.thenRun(
+        current.committed(),
+        () -> {
+          step.committed = true;
+          current.again();
+        });
   }
 
   /** Begins a step as soon as it can, and fails it if it has lost a node. */
@@ -213,7 +229,7 @@ final class VolumeMover implements Reconciler {
         return;
       }
     }
-    if (step.begun || (transfer.holdsTasks() && !isVacated(tx, transfer))) {
+    if (step.begun || !step.committed || (transfer.holdsTasks() && !isVacated(tx, transfer))) {
       return;
     }
     step.begun = true;
@@ -224,20 +240,24 @@ final class VolumeMover implements Reconciler {
           new Failure(false, "the swarm was restored, and cannot know how far it came"));
       return;
     }
-    Control current = Objects.requireNonNull(control);
-    String refusal = TransferRoom.refusal(Scheduling.of(current), tx, transfer);
+    String refusal =
+        TransferRoom.refusal(Scheduling.of(Objects.requireNonNull(control)), tx, transfer);
     if (refusal == null) {
-      Callbacks.thenRun(current.committed(), () -> request(step));
+      request(step);
     } else {
       note(tx, transfer, new Failure(false, refusal));
     }
   }
 
-  /** Checks that every task has ended whose node could report that. A staging need not wait. */
+  /**
+   * Checks that every stopped task has ended, if its node could report that. The other tasks are
+   * their successors, which are held. A staging need not wait.
+   */
   private static boolean isVacated(State state, VolumeTransfer transfer) {
     return transfer.phase() == Phase.STAGING
         || VolumeTransfers.tasks(state, transfer).stream()
             .filter(task -> task.holdsNode() && !task.state().isBefore(TaskState.ASSIGNED))
+            .filter(task -> !task.isDesiredAlive())
             .noneMatch(task ->
                 transfer.isMove() || isReady(state.node(Objects.requireNonNull(task.nodeId()))));
   }
@@ -331,12 +351,7 @@ final class VolumeMover implements Reconciler {
     if (!(failure.transitory() && transfer.phase() == Phase.INSTALLING)) {
       note(tx, transfer, failure);
     }
-    step.after(
-        RETRY,
-        (_, stored) -> {
-          steps.put(stored.id(), new Step(stored));
-          Objects.requireNonNull(control).again();
-        });
+    step.after(RETRY, (_, stored) -> start(new Step(stored)));
   }
 
   /** Undoes a transfer, or stores why its installation has not succeeded so far. */

@@ -30,7 +30,6 @@ import io.swarm4j.volume.internal.VolumeCopies;
 import io.swarm4j.volume.internal.VolumeMarks;
 import io.swarm4j.volume.internal.VolumeTransfer;
 import io.swarm4j.volume.internal.VolumeTransfers;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -91,10 +90,6 @@ final class VolumeKeeper implements Reconciler {
       }
     }
     servers.begin(tx);
-    // The scheduler and the restart supervisor may not be asked before all reconcilers have begun.
-    if (!VolumeTransfers.all(tx).isEmpty()) {
-      control.after(Duration.ZERO, this::clear);
-    }
   }
 
   @Override
@@ -112,7 +107,7 @@ final class VolumeKeeper implements Reconciler {
       } else if (change.latest() instanceof Node node) {
         nodeChanged(tx, (Node) change.before(), node, change.after() == null);
       } else if (VolumeTransfers.in(change.after()) != null) {
-        clear(tx);
+        transferChanged(tx, change);
       } else if (change.after() == null && change.before() instanceof Scope scope) {
         VolumeMarks.scopeRemoved(tx, scope.name());
       } else if (changesPolicy(change)) {
@@ -137,16 +132,13 @@ final class VolumeKeeper implements Reconciler {
     servers.reconcile(changes, tx);
   }
 
-  /** Replaces the tasks that are in the way of transfers. Their successors wait for the end. */
-  private void clear(Transaction tx) {
-    for (VolumeTransfer transfer : VolumeTransfers.all(tx)) {
-      if (!transfer.holdsTasks()) {
-        continue;
-      }
-      Reason cause = new Reason.Stopped(transfer.describe(tx));
-      VolumeTransfers.tasks(tx, transfer).stream()
-          .filter(task -> task.isDesiredAlive() && !task.state().isBefore(TaskState.ASSIGNED))
-          .forEach(task -> restarts.interrupt(tx, task.id(), cause));
+  /** Replaces the tasks in the way of a transfer that begins to hold tasks, until it has ended. */
+  private void transferChanged(Transaction tx, Change change) {
+    VolumeTransfer before = VolumeTransfers.in(change.before());
+    VolumeTransfer after = VolumeTransfers.in(change.after());
+    if (after != null && after.holdsTasks() && (before == null || !before.holdsTasks())) {
+      Reason cause = new Reason.Stopped(after.describe(tx));
+      VolumeTransfers.tasks(tx, after).forEach(task -> restarts.interrupt(tx, task.id(), cause));
     }
   }
 

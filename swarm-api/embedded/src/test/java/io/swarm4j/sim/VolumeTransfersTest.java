@@ -16,6 +16,7 @@ import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
@@ -306,6 +307,41 @@ class VolumeTransfersTest extends VolumeFixture {
     assertThat(hosts("db")).containsExactly("w2");
     assertThat(disk("w2").get(data)).isEqualTo(ROWS);
     assertThat(current()).containsExactly("data@w2");
+  }
+
+  @Test
+  void aRestoreEndsTheWaitOfAGlobalServiceThatCannotMove() throws IOException {
+    actAsOperator();
+    createWithRows(
+        CarefulOperator.withPlacement(
+            DB.withMode(new ServiceMode.Global()),
+            _ -> Placement.constrained("node.hostname==w1")));
+    byte[] tar = backUp();
+    assertThatThrownBy(() -> operator.move("data", "w2"))
+        .hasMessageContaining("belongs to its node");
+    rebootWithoutDisk();
+
+    operator.restore("data", new ByteArrayInputStream(tar));
+
+    sim.pass(Duration.ofSeconds(30));
+    assertThat(hosts("db")).containsExactly("w1");
+    assertThat(disk("w1").get(data)).isEqualTo(ROWS);
+  }
+
+  @Test
+  void aJobThatAMoveInterruptsRunsAgainOnTheNewNode() {
+    createWithRows(DB);
+    create(JOB);
+    user.jobs().run("job", Map.of());
+    sim.pass(Duration.ofSeconds(5));
+
+    operator.move("acme/data", "w2");
+
+    settle();
+    assertThat(user.services().tasks("job"))
+        .filteredOn(task -> task.state() == TaskState.COMPLETE)
+        .extracting(Task::nodeId)
+        .containsExactly(cluster.node("w2"));
   }
 
   @Test
