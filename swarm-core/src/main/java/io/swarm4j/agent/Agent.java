@@ -142,7 +142,7 @@ public final class Agent implements AutoCloseable {
     this.connection =
         new ManagerConnection(
             node, runtime, loop, chance, managers, fencing, new SessionListener());
-    this.reporter = new StatusReporter(loop, connection, meter, this::recorded, this::dataOf);
+    this.reporter = new StatusReporter(loop, connection, meter, this::acknowledged, this::dataOf);
     this.shutdown =
         new AgentShutdown(
             node,
@@ -303,6 +303,14 @@ public final class Agent implements AutoCloseable {
   private @Nullable Payload dataOf(TaskId task) {
     TaskRun run = runs.get(task);
     return run == null ? null : run.dataUse();
+  }
+
+  private void acknowledged(TaskId task, TaskStatus status) {
+    recorded(task, status);
+    TaskRun run = runs.get(task);
+    if (run != null) {
+      run.acknowledged(status);
+    }
   }
 
   /** Handles a status that the leader is known to have stored. */

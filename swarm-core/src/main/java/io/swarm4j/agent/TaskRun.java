@@ -285,6 +285,13 @@ final class TaskRun {
     return volumes == null || !isLive() ? null : volumes.dataUse();
   }
 
+  /** Handles the leader's acknowledgement of a status that this node has reported. */
+  void acknowledged(TaskStatus reported) {
+    if (volumes != null) {
+      volumes.acknowledged(reported);
+    }
+  }
+
   private void watch(Container running) {
     readiness.watch(running);
     readiness.followAddress(running);

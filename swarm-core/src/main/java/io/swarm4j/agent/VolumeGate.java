@@ -59,6 +59,12 @@ final class VolumeGate {
 
   private boolean reported;
 
+  /**
+   * Whether the leader may still count the task as waiting for a volume. A user can release or
+   * replace the volume of such a task, and a node that is cut off would not notice that.
+   */
+  private boolean countsAsWaiting;
+
   VolumeGate(Agent agent, Loop loop, TaskRun run) {
     this.agent = agent;
     this.loop = loop;
@@ -73,6 +79,16 @@ final class VolumeGate {
       run.report(run.status()); // The leader clears the reason when it orders the task to run.
     }
     check();
+  }
+
+  /** Handles the leader's acknowledgement of a status. */
+  void acknowledged(TaskStatus status) {
+    if (countsAsWaiting
+        && !(status.reason() instanceof Reason.AwaitingVolume)
+        && !(run.status().reason() instanceof Reason.AwaitingVolume)) {
+      countsAsWaiting = false;
+      check();
+    }
   }
 
   /** Returns the encoded {@link DataUse} for the task's reports, or null if there is none. */
@@ -153,9 +169,15 @@ final class VolumeGate {
       }
       return;
     }
-    if (!(hasItsVolumes()
-        && needs.volumes().stream().allMatch(this::hasNoFormerWriter)
-        && (!starts || isPermitted()))) {
+    boolean isOpen =
+        hasItsVolumes()
+            && needs.volumes().stream().allMatch(this::hasNoFormerWriter)
+            && (!starts || isPermitted());
+    if (isOpen && reported) {
+      reported = false;
+      run.report(run.status().because(null, ""));
+    }
+    if (!isOpen || countsAsWaiting) {
       poll =
           loop.schedule(
               POLL,
@@ -168,10 +190,6 @@ final class VolumeGate {
     waiting = null;
     if (starts || blockedContainer != null) {
       needs.volumes().forEach(need -> agent.volumes().records().beginCreation(key(need.name())));
-    }
-    if (reported) {
-      reported = false;
-      run.report(run.status().because(null, ""));
     }
     run.attempt(next);
   }
@@ -367,6 +385,7 @@ final class VolumeGate {
 
   /** Reports that the task waits for a volume, and returns false. */
   private boolean waitFor(String volume, String message) {
+    countsAsWaiting = true;
     report(new Reason.AwaitingVolume(volume), message);
     return false;
   }

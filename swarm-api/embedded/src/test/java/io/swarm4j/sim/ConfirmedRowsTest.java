@@ -79,7 +79,8 @@ class ConfirmedRowsTest {
     "OUTAGES, 91000052, a service resumed in a slot whose task awaited its removal on a down node",
     "OPERATIONS, 91000356, a restore hid the volume of a task that had been prepared in the backup",
     "OUTAGES, 91000517, the checker blamed the swarm for a copy that was hidden during a restore",
-    "SERVERS, 91000697, a wait kept naming a constraint that had been removed"
+    "SERVERS, 91000697, a wait kept naming a constraint that had been removed",
+    "OUTAGES, 91001746, a waiting task on a node that was cut off started on a released copy"
   })
   void earlierFaultsStayFixed(RowsMode mode, int seed, String fault) {
     assertThat(mode.run(seed, 1).flaws()).as(fault).isEmpty();

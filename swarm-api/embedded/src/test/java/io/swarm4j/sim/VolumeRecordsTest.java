@@ -339,6 +339,19 @@ class VolumeRecordsTest extends VolumeFixture {
     assertThat(doctor()).isEmpty();
   }
 
+  @Test
+  void aWaitingTaskDoesNotStartOnAVolumeThatWasReleasedWhileItsNodeWasCutOff() {
+    createOn("w1", APP);
+    rebootWithoutDisk();
+    cluster.network().partition(List.of("w1"), List.of("m1"));
+    user.volumes().release("data");
+
+    copyTo("w1");
+    settle();
+
+    assertThat(cluster.runtime("w1").running()).isZero();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aFurtherReplicaTakesACopyThatWasMadeByHandOnlyAfterAccept(boolean isListed) {
