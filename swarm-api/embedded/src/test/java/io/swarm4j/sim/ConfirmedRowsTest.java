@@ -74,12 +74,15 @@ class ConfirmedRowsTest {
   /** Replays seeds that once revealed a bug. */
   @ParameterizedTest(name = "{0}, seed {1}: {2}")
   @CsvSource({
+    "TRANSFERS, 15, a move read a volume while a withdrawn task was stopping",
+    "TRANSFERS, 293, a move waited for ever after its request was lost",
     "OPERATIONS, 90000046, a server yielded to the finished task of its own slot",
     "OPERATIONS, 90002092, an invariant missed a release whose commit recorded the volume again",
     "OUTAGES, 91000052, a service resumed in a slot whose task awaited its removal on a down node",
     "OPERATIONS, 91000356, a restore hid the volume of a task that had been prepared in the backup",
     "OUTAGES, 91000517, the checker blamed the swarm for a copy that was hidden during a restore",
-    "SERVERS, 91000697, a wait kept naming a constraint that had been removed"
+    "SERVERS, 91000697, a wait kept naming a constraint that had been removed",
+    "OUTAGES, 91001746, a waiting task on a node that was cut off started on a released copy"
   })
   void earlierFaultsStayFixed(RowsMode mode, int seed, String fault) {
     assertThat(mode.run(seed, 1).flaws()).as(fault).isEmpty();
