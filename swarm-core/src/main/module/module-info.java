@@ -119,5 +119,6 @@ module io.swarm4j.core {
       io.swarm4j.process,
       io.swarm4j.programs,
       io.swarm4j.raft,
+      io.swarm4j.server,
       io.swarm4j.spring;
 }

@@ -44,8 +44,10 @@ class ArchitectureTest {
         Rules.dockerPackageUsesOnly("container", "client", "image"),
         Rules.dockerPackageUsesOnly("kernel", "client", "container"),
         Rules.dockerPackageUsesOnly("helper", "client", "image", "container"),
-        Rules.dockerPackageUsesOnly("server", "client", "image", "container", "kernel", "helper"),
-        Rules.dockerPackageUsesOnly("pod", "client", "image", "container", "helper"),
+        Rules.dockerPackageUsesOnly("volume", "client", "image", "container"),
+        Rules.dockerPackageUsesOnly(
+            "server", "client", "image", "container", "kernel", "helper", "volume"),
+        Rules.dockerPackageUsesOnly("pod", "client", "image", "container", "helper", "volume"),
         Rules.packagesDoNotUse(
             packages("store"), packages("orchestrator", "dispatcher", "agent", "sim")),
         Rules.packagesDoNotUse(packages("orchestrator"), packages("dispatcher", "agent", "sim")),

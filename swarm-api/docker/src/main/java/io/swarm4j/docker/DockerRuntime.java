@@ -31,8 +31,6 @@ import io.swarm4j.docker.internal.server.ContainerNetworks;
 import io.swarm4j.docker.internal.server.ContainerRemovals;
 import io.swarm4j.docker.internal.server.EngineAudit;
 import io.swarm4j.docker.internal.server.EngineSites;
-import io.swarm4j.docker.internal.server.EngineVolumeStorage;
-import io.swarm4j.docker.internal.server.EngineVolumes;
 import io.swarm4j.docker.internal.server.ManagedContainers;
 import io.swarm4j.docker.internal.server.NamedNetworking;
 import io.swarm4j.docker.internal.server.NodeClaim;
@@ -46,7 +44,9 @@ import io.swarm4j.docker.internal.server.SwarmOnEngine;
 import io.swarm4j.docker.internal.server.TaskFiles;
 import io.swarm4j.docker.internal.server.TransientObjects;
 import io.swarm4j.docker.internal.server.UnnamedVolumes;
-import io.swarm4j.docker.internal.server.VolumeHelpers;
+import io.swarm4j.docker.internal.volume.EngineVolumeStorage;
+import io.swarm4j.docker.internal.volume.EngineVolumes;
+import io.swarm4j.docker.internal.volume.VolumeHelpers;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
@@ -103,7 +103,7 @@ import org.slf4j.LoggerFactory;
  * containers. Lifecycle steps are ordered on the runtime's own loop, and calls to the engine run on
  * worker threads. See {@code docs/containers.md} in the manual.
  */
-public final class DockerRuntime implements Runtime, VolumeStorage.Provider {
+public final class DockerRuntime implements Runtime {
   private static final Logger LOG = LoggerFactory.getLogger(DockerRuntime.class);
   private static final Duration DISK_CHECK = Duration.ofSeconds(15);
   private static final Duration AUDIT_LIMIT = Duration.ofSeconds(15);
@@ -278,7 +278,7 @@ public final class DockerRuntime implements Runtime, VolumeStorage.Provider {
   @Override
   public CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
     return work.call(() -> {
-      EngineVolumes.delete(server.common(), server.owned(), scope, name);
+      EngineVolumes.delete(server.common(), server.owned()::isOwn, scope, name);
       return true;
     });
   }
@@ -289,8 +289,8 @@ public final class DockerRuntime implements Runtime, VolumeStorage.Provider {
   }
 
   @Override
-  public List<VolumeStorage> storages(String image, boolean ofProject) {
-    return List.of(storage);
+  public Volumes volumes() {
+    return VolumeStorage.Provider.ofEngine(storage);
   }
 
   @Override

@@ -124,7 +124,7 @@ class FullDiskTest {
         DockerRuntime.builder(new RealTime(), "disk-test")
             .engine(EngineAddress.of(host.uri()))
             .build()) {
-      VolumeStorage storage = runtime.storages("", false).getFirst();
+      VolumeStorage storage = VolumeStorage.Provider.of(runtime, "", false).getFirst();
       VolumeStorage.Name name = new VolumeStorage.Name("", null, "large");
       byte[] content = new byte[64 << 20];
       TarEntry file =

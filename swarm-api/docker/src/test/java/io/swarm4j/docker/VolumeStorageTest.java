@@ -59,7 +59,7 @@ class VolumeStorageTest {
 
   private final DockerHosts.Host host = HOSTS.host(0);
   private final DockerRuntime runtime = newRuntime();
-  private final VolumeStorage storage = runtime.storages("", false).getFirst();
+  private final VolumeStorage storage = VolumeStorage.Provider.of(runtime, "", false).getFirst();
 
   @TempDir Path folder;
 

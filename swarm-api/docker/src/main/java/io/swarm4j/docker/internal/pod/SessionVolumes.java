@@ -1,8 +1,8 @@
 package io.swarm4j.docker.internal.pod;
 
 import io.swarm4j.agent.internal.VolumeStorage;
-import io.swarm4j.docker.internal.server.EngineVolumeStorage;
-import io.swarm4j.docker.internal.server.VolumeHelpers;
+import io.swarm4j.docker.internal.volume.EngineVolumeStorage;
+import io.swarm4j.docker.internal.volume.VolumeHelpers;
 import java.util.Map;
 
 /**

@@ -9,6 +9,7 @@ import io.swarm4j.agent.internal.MarkedProcesses;
 import io.swarm4j.agent.internal.MountedShares;
 import io.swarm4j.docker.internal.container.ContainerMounts;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.volume.EngineVolumes;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.time.internal.Times;

@@ -4,6 +4,7 @@ import com.github.dockerjava.api.exception.BadRequestException;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.container.ListedContainer;
 import io.swarm4j.docker.internal.image.DeployedImages;
 import io.swarm4j.docker.internal.image.ImageStore;
 import io.swarm4j.internal.ApplicationEngine;

@@ -5,6 +5,7 @@ import com.github.dockerjava.api.exception.NotFoundException;
 import io.swarm4j.agent.Runtime.Finding;
 import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerNames;
+import io.swarm4j.docker.internal.container.ListedContainer;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Mount;

@@ -2,6 +2,7 @@ package io.swarm4j.docker.internal.server;
 
 import io.swarm4j.agent.internal.VolumeSites;
 import io.swarm4j.docker.EngineAddress;
+import io.swarm4j.docker.internal.volume.EngineVolumes;
 import io.swarm4j.time.Chance;
 import java.io.IOException;
 import java.nio.file.Files;

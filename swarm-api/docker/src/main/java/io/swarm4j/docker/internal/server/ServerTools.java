@@ -6,6 +6,7 @@ import io.swarm4j.docker.internal.client.BlockingRetries;
 import io.swarm4j.docker.internal.client.RetryQueue;
 import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.container.ListedContainer;
 import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.model.ServiceId;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.swarm4j.docker.internal.server;
 
+import io.swarm4j.docker.internal.volume.EngineVolumes;
 import io.swarm4j.internal.Closeables;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -9,6 +9,7 @@ import io.swarm4j.docker.internal.container.ContainerMounts;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.server.UnnamedVolumes.Kept;
 import io.swarm4j.docker.internal.server.UnnamedVolumes.Plan;
+import io.swarm4j.docker.internal.volume.EngineVolumes;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.FenceLabels;

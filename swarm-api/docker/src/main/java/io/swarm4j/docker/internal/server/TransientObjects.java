@@ -9,6 +9,7 @@ import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.container.SessionLock;
+import io.swarm4j.docker.internal.volume.VolumeHelpers;
 import io.swarm4j.time.Chance;
 import java.util.HashMap;
 import java.util.HexFormat;

@@ -5,8 +5,13 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerMounts;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.container.ListedContainer;
 import io.swarm4j.docker.internal.server.SlotRecords.Entry;
 import io.swarm4j.docker.internal.server.SlotRecords.Kind;
+import io.swarm4j.docker.internal.volume.EngineVolumes;
+import io.swarm4j.docker.internal.volume.UnsplitFolders;
+import io.swarm4j.docker.internal.volume.VolumeHelpers;
+import io.swarm4j.docker.internal.volume.VolumeParts;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Service;
@@ -50,9 +55,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class UnnamedVolumes {
   private static final Logger LOG = LoggerFactory.getLogger(UnnamedVolumes.class);
-
-  /** The label with the slot and the path of a kept volume, such as {@code db.1:/data}. */
-  static final String LABEL = "io.swarm4j.unnamed";
 
   private final ContainerTools tools;
   private final UnsplitFolders unsplit;
@@ -136,7 +138,8 @@ public final class UnnamedVolumes {
       String name = keptName(task, path, volume);
       String atEngine = ContainerMounts.nameAtEngine(task, name);
       Map<String, String> labels = new TreeMap<>(ContainerLabels.ofScope(task));
-      labels.put(LABEL, task.service().name() + "." + task.task().slot() + ":" + target);
+      labels.put(
+          EngineVolumes.UNNAMED, task.service().name() + "." + task.task().slot() + ":" + target);
       String existing = isJob ? null : existing(task, path, volume, atEngine, labels);
       if (existing == null && volume != null && canHaveParts(volume)) {
         addPart(task, mounts, volume, target);

@@ -6,6 +6,7 @@ import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.docker.internal.container.ContainerMounts;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.container.ListedContainer;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.internal.FenceLabels;

@@ -6,7 +6,6 @@ import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.ForwardingSink;
 import io.swarm4j.store.internal.HeapShare;
 import io.swarm4j.time.Loop;
-import io.swarm4j.time.internal.Times;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
@@ -86,10 +85,13 @@ final class Bandwidth {
 
   /** Counts bytes of an upload like those of a stream, and blocks while the scope is too fast. */
   void awaitTurn(int bytes) {
-    long millis = rate.streamed(bytes, loop.nanoTime()).toMillis();
+    Duration delay = rate.streamed(bytes, loop.nanoTime());
     try {
-      if (millis > 0) {
-        Times.sleep(millis);
+      if (delay.toMillis() > 0) {
+        CountDownLatch due = new CountDownLatch(1);
+        loop.schedule(delay, due::countDown);
+        // A closed server drops its timers, so the wait has a limit.
+        var _ = due.await(delay.toSeconds() + 1, TimeUnit.SECONDS);
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

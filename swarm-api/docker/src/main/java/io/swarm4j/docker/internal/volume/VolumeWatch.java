@@ -1,8 +1,9 @@
-package io.swarm4j.docker.internal.server;
+package io.swarm4j.docker.internal.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.exception.NotFoundException;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.container.ListedContainer;
 import io.swarm4j.docker.internal.image.ImageStore;
 import java.io.IOException;
 import java.time.Instant;

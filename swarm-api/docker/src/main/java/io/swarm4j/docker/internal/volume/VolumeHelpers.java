@@ -1,4 +1,4 @@
-package io.swarm4j.docker.internal.server;
+package io.swarm4j.docker.internal.volume;
 
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectVolumeResponse;
@@ -9,6 +9,7 @@ import io.swarm4j.docker.internal.client.ArchiveRequest;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.container.ContainerMounts;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.container.ListedContainer;
 import io.swarm4j.model.Mount;
 import io.swarm4j.time.Chance;
 import java.io.IOException;
@@ -37,7 +38,7 @@ public final class VolumeHelpers {
    * The label of a helper, whose value is the owner. A volume has this label, with the helper's
    * name as the value, only if the engine has created the volume for that helper's mount.
    */
-  static final String LABEL = "io.swarm4j.files";
+  public static final String LABEL = "io.swarm4j.files";
 
   private static final String PREFIX = "swarm4j-files-";
   private static final String REPOSITORY = "localhost/swarm4j-empty";

@@ -1,9 +1,9 @@
-package io.swarm4j.docker.internal.server;
+package io.swarm4j.docker.internal.volume;
 
 import io.swarm4j.archive.internal.Archive;
 import io.swarm4j.archive.internal.TarEntry;
 import io.swarm4j.docker.internal.client.ArchiveRequest;
-import io.swarm4j.docker.internal.server.VolumeHelpers.Helper;
+import io.swarm4j.docker.internal.volume.VolumeHelpers.Helper;
 import io.swarm4j.model.internal.FenceLabels;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,16 +14,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Joins the files of a volume and its {@linkplain UnnamedVolumes parts} into one archive, and
- * splits an archive into them again. A <em>piece</em> is the volume itself, which has the index 0,
- * or a part.
+ * Joins the files of a volume and its parts into one archive, and splits an archive into them
+ * again. A <em>piece</em> is the volume itself, which has the index 0, or a part.
  *
  * <p>Each piece has its own mount. With nested mounts, a symbolic link in the volume could move a
  * part out of the archive unnoticed. The files that a part hides are left out.
  */
-final class VolumeParts {
+public final class VolumeParts {
   /** The label of a part with its path below the volume's root, without outer slashes. */
-  static final String PATH = "io.swarm4j.part";
+  public static final String PATH = "io.swarm4j.part";
 
   private static final int MAX_PARTS = 64;
   private static final int MAX_PATH = 1024;
@@ -64,12 +63,12 @@ final class VolumeParts {
   }
 
   /** Returns a path in the form that the label {@link #PATH} has. */
-  static String relative(String path) {
+  public static String relative(String path) {
     return FenceLabels.normalized(path).replaceAll("^/|/\\z", "");
   }
 
   /** Returns what follows the name of a volume in the name of its part at a path. */
-  static String suffix(String path) {
+  public static String suffix(String path) {
     return EngineVolumes.PART + EngineVolumes.digest(FenceLabels.normalized(path));
   }
 

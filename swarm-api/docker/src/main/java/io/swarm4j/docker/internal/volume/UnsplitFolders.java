@@ -1,10 +1,10 @@
-package io.swarm4j.docker.internal.server;
+package io.swarm4j.docker.internal.volume;
 
 import com.github.dockerjava.api.command.InspectVolumeResponse;
 import io.swarm4j.docker.internal.client.ArchiveRequest;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
-import io.swarm4j.docker.internal.server.VolumeHelpers.Helper;
+import io.swarm4j.docker.internal.volume.VolumeHelpers.Helper;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.NoSuchFileException;
@@ -17,14 +17,14 @@ import java.util.concurrent.ConcurrentHashMap;
  * another program does not say where an image declares a {@code VOLUME}, so a new and empty part
  * would hide the restored files. This class is thread-safe, and its methods block.
  */
-final class UnsplitFolders {
+public final class UnsplitFolders {
   private final EngineConnection engine;
   private final VolumeHelpers helpers;
 
   /** The folders that were found, each after the unique label of its volume. */
   private final Set<String> found = ConcurrentHashMap.newKeySet();
 
-  UnsplitFolders(EngineConnection engine, VolumeHelpers helpers) {
+  public UnsplitFolders(EngineConnection engine, VolumeHelpers helpers) {
     this.engine = engine;
     this.helpers = helpers;
   }
@@ -34,7 +34,7 @@ final class UnsplitFolders {
    *
    * @throws io.swarm4j.agent.TaskFailure if it must, but the engine does not support subpaths
    */
-  boolean contains(InspectVolumeResponse volume, String path) {
+  public boolean contains(InspectVolumeResponse volume, String path) {
     String creation = EngineVolumes.labels(volume).get(EngineVolumeStorage.UNPACKED);
     if (creation == null
         || !(found.contains(creation + path) || hasFiles(volume.getName(), path))) {

@@ -1,4 +1,4 @@
-package io.swarm4j.docker.internal.server;
+package io.swarm4j.docker.internal.container;
 
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.command.ListContainersCmd;
@@ -7,9 +7,6 @@ import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.ContainerConfig;
 import com.github.dockerjava.api.model.ContainerMount;
 import io.swarm4j.agent.TaskContext;
-import io.swarm4j.docker.internal.container.ContainerLabels;
-import io.swarm4j.docker.internal.container.ContainerNames;
-import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.FenceLabels;
@@ -21,36 +18,36 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** A running container as the engine lists it. */
-record ListedContainer(Container listed) {
+/** A container as the engine lists it. */
+public record ListedContainer(Container listed) {
   /** Lists all running containers of an engine with one request. This method blocks. */
-  static List<ListedContainer> running(ContainerTools tools) {
+  public static List<ListedContainer> running(ContainerTools tools) {
     return tools.engine().calls().listContainersCmd().exec().stream()
         .map(ListedContainer::new)
         .toList();
   }
 
   /** Lists the containers that any node has created for a task, in any state. */
-  static List<ListedContainer> ofTasks(ContainerTools tools) {
+  public static List<ListedContainer> ofTasks(ContainerTools tools) {
     return all(
         tools.engine().calls().listContainersCmd().withLabelFilter(List.of(ContainerLabels.TASK)));
   }
 
   /** Lists the containers with the label of a service, in any state, newest first. */
-  static List<ListedContainer> ofService(ContainerTools tools, ServiceId service) {
+  public static List<ListedContainer> ofService(ContainerTools tools, ServiceId service) {
     return withLabel(tools, ContainerLabels.SERVICE + "=" + service);
   }
 
-  static List<ListedContainer> withLabel(ContainerTools tools, String label) {
+  public static List<ListedContainer> withLabel(ContainerTools tools, String label) {
     return all(tools.engine().calls().listContainersCmd().withLabelFilter(List.of(label)));
   }
 
   /** Lists the containers in any state that mount one of some volumes. */
-  static List<ListedContainer> withVolumes(ContainerTools tools, List<String> volumes) {
+  public static List<ListedContainer> withVolumes(ContainerTools tools, List<String> volumes) {
     return all(tools.engine().calls().listContainersCmd().withFilter("volume", volumes));
   }
 
-  static Optional<ListedContainer> withId(ContainerTools tools, String id) {
+  public static Optional<ListedContainer> withId(ContainerTools tools, String id) {
     return all(tools.engine().calls().listContainersCmd().withIdFilter(List.of(id))).stream()
         .findFirst();
   }
@@ -60,7 +57,7 @@ record ListedContainer(Container listed) {
   }
 
   /** Returns the service and the slot that the labels name, such as {@code db.1}. */
-  String slot() {
+  public String slot() {
     String name = ContainerLabels.name(labels());
     return ContainerLabels.serviceName(labels())
         + "."
@@ -68,37 +65,37 @@ record ListedContainer(Container listed) {
   }
 
   /** Checks whether the labels name a task's slot, also of an earlier service with that name. */
-  boolean isInSlotOf(TaskContext task) {
+  public boolean isInSlotOf(TaskContext task) {
     return ContainerLabels.name(labels())
         .startsWith(ContainerNames.of(task).replaceFirst("[^.]+$", ""));
   }
 
   /** Returns the container's task, unless the container has merely inherited its labels. */
-  Optional<TaskId> ownTask() {
+  public Optional<TaskId> ownTask() {
     return ContainerLabels.task(labels()).filter(task -> name().endsWith("." + task));
   }
 
-  boolean isPaused() {
+  public boolean isPaused() {
     return "paused".equals(listed.getState());
   }
 
-  boolean hasExited() {
+  public boolean hasExited() {
     return List.of("exited", "stopped", "dead").contains(String.valueOf(listed.getState()));
   }
 
   /** Checks whether the container has started, and is not known to have exited. */
-  boolean mayRun() {
+  public boolean mayRun() {
     return !hasExited()
         && !List.of("created", "configured", "initialized", "removing")
             .contains(String.valueOf(listed.getState()));
   }
 
-  String imageId() {
+  public String imageId() {
     return listed.getImageId().replaceFirst("^(sha256:)?", "sha256:");
   }
 
   /** Returns a new map with the names of the container's volumes by their normalized paths. */
-  Map<String, String> volumes() {
+  public Map<String, String> volumes() {
     Map<String, String> volumes = new TreeMap<>();
     for (ContainerMount mount :
         Objects.requireNonNullElse(listed.getMounts(), List.<ContainerMount>of())) {
@@ -109,26 +106,26 @@ record ListedContainer(Container listed) {
     return volumes;
   }
 
-  String id() {
+  public String id() {
     return listed.getId();
   }
 
-  String name() {
+  public String name() {
     return ContainerNames.shown(listed.getNames()[0]);
   }
 
-  Map<String, String> labels() {
+  public Map<String, String> labels() {
     return Objects.requireNonNullElse(listed.getLabels(), Map.of());
   }
 
-  List<ContainerMount> writtenMounts() {
+  public List<ContainerMount> writtenMounts() {
     return Stream.ofNullable(listed.getMounts())
         .flatMap(List::stream)
         .filter(mount -> Boolean.TRUE.equals(mount.getRw()))
         .toList();
   }
 
-  Stream<String> writtenVolumes() {
+  public Stream<String> writtenVolumes() {
     return writtenMounts().stream()
         .flatMap(mount -> Stream.ofNullable(mount.getName()))
         .filter(name -> !name.isEmpty());
@@ -138,7 +135,7 @@ record ListedContainer(Container listed) {
    * Checks whether the container has the label of a task, and has not inherited it through {@code
    * docker commit}. This asks the engine only if the container lacks the task's name.
    */
-  boolean runsTask(ContainerTools tools) {
+  public boolean runsTask(ContainerTools tools) {
     Optional<TaskId> task = ContainerLabels.task(labels());
     return task.isPresent()
         && (name().endsWith("." + task.get())
@@ -155,7 +152,7 @@ record ListedContainer(Container listed) {
    * Returns the image by the name with which the container was created. This asks the engine only
    * if that name has moved to another image, because the list then shows an id.
    */
-  ImageReference image(ContainerTools tools) {
+  public ImageReference image(ContainerTools tools) {
     String shown = listed.getImage();
     try {
       return new ImageReference(
@@ -171,7 +168,7 @@ record ListedContainer(Container listed) {
   /**
    * Checks whether the container runs a command. The list quotes the arguments that have spaces.
    */
-  boolean runs(List<String> command) {
+  public boolean runs(List<String> command) {
     return Objects.requireNonNullElse(listed.getCommand(), "")
         .replace("'", "")
         .equals(String.join(" ", command).replace("'", ""));

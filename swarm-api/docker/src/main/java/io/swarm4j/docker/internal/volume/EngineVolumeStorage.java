@@ -1,4 +1,4 @@
-package io.swarm4j.docker.internal.server;
+package io.swarm4j.docker.internal.volume;
 
 import com.github.dockerjava.api.command.InspectVolumeResponse;
 import com.github.dockerjava.api.exception.DockerException;
@@ -12,7 +12,8 @@ import io.swarm4j.docker.internal.client.Transports;
 import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerMounts;
 import io.swarm4j.docker.internal.container.ContainerTools;
-import io.swarm4j.docker.internal.server.VolumeHelpers.Helper;
+import io.swarm4j.docker.internal.container.ListedContainer;
+import io.swarm4j.docker.internal.volume.VolumeHelpers.Helper;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.internal.Subprocess;

@@ -1,4 +1,4 @@
-package io.swarm4j.docker.internal.server;
+package io.swarm4j.docker.internal.volume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -12,6 +12,7 @@ import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineDescription;
 import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.container.ListedContainer;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.volume.internal.SharedStorage;
 import java.nio.file.Files;
@@ -29,23 +30,26 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lists, locates and deletes the volumes of a container engine, together with the parts and aliases
- * that {@link UnnamedVolumes} gives them. The methods block.
+ * that {@code UnnamedVolumes} gives them. The methods block.
  */
 public final class EngineVolumes {
   private static final Logger LOG = LoggerFactory.getLogger(EngineVolumes.class);
 
   /** The label of an empty volume that stands for the anonymous volume which the value names. */
-  static final String ALIAS = "io.swarm4j.alias";
+  public static final String ALIAS = "io.swarm4j.alias";
+
+  /** The label with the slot and the path of a kept volume, such as {@code db.1:/data}. */
+  public static final String UNNAMED = "io.swarm4j.unnamed";
 
   /** Begins a label for each part with which a volume was created. The part's suffix follows. */
-  static final String HAS_PART = "io.swarm4j.has";
+  public static final String HAS_PART = "io.swarm4j.has";
 
   /** Begins the suffix of a part. {@link EngineVolumeNames#parse} ignores that suffix. */
-  static final String PART = ".part-";
+  public static final String PART = ".part-";
 
   private EngineVolumes() {}
 
-  static boolean isAnonymous(String name) {
+  public static boolean isAnonymous(String name) {
     return EngineVolumeNames.parse(name).isEmpty();
   }
 
@@ -62,13 +66,14 @@ public final class EngineVolumes {
         .toList();
   }
 
-  static List<InspectVolumeResponse> list(EngineConnection engine, String filter, String value) {
+  public static List<InspectVolumeResponse> list(
+      EngineConnection engine, String filter, String value) {
     return Objects.requireNonNullElse(
         engine.calls().listVolumesCmd().withFilter(filter, List.of(value)).exec().getVolumes(),
         List.of());
   }
 
-  static Optional<InspectVolumeResponse> inspect(EngineConnection engine, String name) {
+  public static Optional<InspectVolumeResponse> inspect(EngineConnection engine, String name) {
     try {
       return Optional.of(engine.calls().inspectVolumeCmd(name).exec());
     } catch (NotFoundException absent) {
@@ -76,21 +81,21 @@ public final class EngineVolumes {
     }
   }
 
-  static Map<String, String> options(InspectVolumeResponse volume) {
+  public static Map<String, String> options(InspectVolumeResponse volume) {
     return Objects.requireNonNullElse(volume.getOptions(), Map.of());
   }
 
-  static Map<String, String> labels(InspectVolumeResponse volume) {
+  public static Map<String, String> labels(InspectVolumeResponse volume) {
     return Objects.requireNonNullElse(volume.getLabels(), Map.of());
   }
 
   /** Returns the anonymous volume that has the files of a volume, if that volume is an alias. */
-  static Optional<String> aliased(InspectVolumeResponse volume) {
+  public static Optional<String> aliased(InspectVolumeResponse volume) {
     return Optional.ofNullable(labels(volume).get(ALIAS)).filter(EngineVolumes::isAnonymous);
   }
 
   /** Returns the folder that a volume with these options binds, or null if it binds none. */
-  static @Nullable String boundFolder(Map<String, String> options) {
+  public static @Nullable String boundFolder(Map<String, String> options) {
     return options.getOrDefault("o", "").matches("(.*,)?r?bind(,.*)?")
         ? options.get("device")
         : null;
@@ -102,13 +107,13 @@ public final class EngineVolumes {
   }
 
   /** Returns twelve hexadecimal digits that stand for a text in a name. */
-  static String digest(String text) {
+  public static String digest(String text) {
     String id = UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).toString();
     return id.substring(id.lastIndexOf('-') + 1);
   }
 
   /** Looks for a volume by its name at the engine. It is absent if one of its parts is missing. */
-  static Location locate(ContainerTools tools, String name) {
+  public static Location locate(ContainerTools tools, String name) {
     InspectVolumeResponse volume = inspect(tools.engine(), name).orElse(null);
     if (volume == null) {
       return Location.ABSENT;
@@ -125,7 +130,7 @@ public final class EngineVolumes {
   }
 
   /** Returns whether an existing volume is local or shared. */
-  static Location locate(ContainerTools tools, InspectVolumeResponse volume) {
+  public static Location locate(ContainerTools tools, InspectVolumeResponse volume) {
     Map<String, String> options = options(volume);
     if (!"local".equals(volume.getDriver()) || hasNoNode(options)) {
       return Location.SHARED;
@@ -137,7 +142,7 @@ public final class EngineVolumes {
   }
 
   /** Looks for a folder of the engine's machine, if this process can see the engine's files. */
-  static Location locateFolder(ContainerTools tools, String folder) {
+  public static Location locateFolder(ContainerTools tools, String folder) {
     EngineDescription engine = tools.description();
     if (engine.process() == 0 && !engine.settings().sharesFiles()) {
       return Location.UNKNOWN;
@@ -163,7 +168,10 @@ public final class EngineVolumes {
    * deletes all volumes of that scope. The call fails if a running container uses one of them.
    */
   public static void delete(
-      ContainerTools tools, OwnedContainers owned, @Nullable ScopeId scope, String name) {
+      ContainerTools tools,
+      Predicate<Map<String, String>> isOwn,
+      @Nullable ScopeId scope,
+      String name) {
     EngineConnection engine = tools.engine();
     // A volume sorts before its parts, which therefore stay if the volume is in use.
     list(engine, "name", scope == null ? name : scope.toString()).stream()
@@ -174,11 +182,11 @@ public final class EngineVolumes {
                 .filter(held -> held.name().equals(name) || (scope != null && name.isEmpty()))
                 .isPresent())
         .sorted()
-        .forEach(volume -> delete(tools, owned::isOwn, volume));
+        .forEach(volume -> delete(tools, isOwn, volume));
     if (scope != null && name.isEmpty()) {
       // Only the label identifies the scope's anonymous volumes.
       list(engine, "label", ContainerLabels.SCOPE_ID + "=" + scope)
-          .forEach(volume -> delete(tools, owned::isOwn, volume.getName()));
+          .forEach(volume -> delete(tools, isOwn, volume.getName()));
     }
   }
 
@@ -204,7 +212,7 @@ public final class EngineVolumes {
     String slot =
         aliased(volume).isEmpty()
             ? ""
-            : labels(volume).getOrDefault(UnnamedVolumes.LABEL, "").replaceFirst(":.*", "");
+            : labels(volume).getOrDefault(UNNAMED, "").replaceFirst(":.*", "");
     String scope = labels(volume).get(ContainerLabels.SCOPE_ID);
     ListedContainer.ofTasks(tools).stream()
         .filter(each -> !each.mayRun() && isOwn.test(each.labels()))
