@@ -320,7 +320,7 @@ public final class EngineVolumeStorage implements VolumeStorage {
   }
 
   /**
-   * Writes the cached files of a local engine to its disk. The engine's API has no such call, and
+   * Writes the cached changes of a local engine to its disk. The engine's API has no such call, and
    * its unmount of the helper has that effect only with the classic image store.
    */
   private void sync(String folder) throws IOException {
@@ -339,7 +339,7 @@ public final class EngineVolumeStorage implements VolumeStorage {
       sync = Subprocess.start(command.redirectErrorStream(true));
     } catch (IOException absent) {
       LOG.warn(
-          "the new files in {} could be lost by a power failure in the next minute, because the program sync cannot be run ({}); install it",
+          "the changes in {} could be lost by a power failure in the next minute, because the program sync cannot be run ({}); install it",
           folder,
           absent.getMessage());
       return;
@@ -348,7 +348,7 @@ public final class EngineVolumeStorage implements VolumeStorage {
       Subprocess.Result result = sync.finish("", SYNC_LIMIT);
       if (result.exitCode() != 0) {
         throw new IOException(
-            "the files in "
+            "the changes in "
                 + folder
                 + " could not be written to the disk ("
                 + result.output().strip()
@@ -382,7 +382,12 @@ public final class EngineVolumeStorage implements VolumeStorage {
               removeEnded(each);
             }
           }
+          boolean existed = names.size() > 1 || EngineVolumes.inspect(engine, name).isPresent();
           names.forEach(each -> EngineVolumes.delete(tools, owner::owns, each));
+          if (existed) {
+            // After a power cut, the files would otherwise return as a volume without its labels.
+            sync(tools.description().identity().root());
+          }
           return true;
         });
   }
