@@ -80,7 +80,8 @@ class ConfirmedRowsTest {
     "OPERATIONS, 91000356, a restore hid the volume of a task that had been prepared in the backup",
     "OUTAGES, 91000517, the checker blamed the swarm for a copy that was hidden during a restore",
     "SERVERS, 91000697, a wait kept naming a constraint that had been removed",
-    "OUTAGES, 91001746, a waiting task on a node that was cut off started on a released copy"
+    "OUTAGES, 91001746, a waiting task on a node that was cut off started on a released copy",
+    "RESTORES, 91002852, a restore gave a rejoined machine a second record for its running task"
   })
   void earlierFaultsStayFixed(RowsMode mode, int seed, String fault) {
     assertThat(mode.run(seed, 1).flaws()).as(fault).isEmpty();

@@ -335,10 +335,12 @@ public final class VolumeClaims {
     if (own != null && own.home().equals(node.id())) {
       return own;
     }
-    Volume replaced =
-        DataPolicies.isCache(tx, name) ? replacedBy(tx, current(tx, name), node) : null;
+    // A task that requires its data waits for a user's decision on a node that has replaced
+    // another.
+    // The task here thus has a cache, or a restore has lost that decision.
+    Volume replaced = replacedBy(tx, current(tx, name), node);
     if (replaced != null) {
-      moveHome(tx, replaced, node); // A cache need not wait for the files of the former node.
+      moveHome(tx, replaced, node);
       return claim(tx, task, node, name);
     }
     Volume here = on(tx, name.scope(), name.on(node, null), node);
