@@ -81,7 +81,8 @@ class ConfirmedRowsTest {
     "OUTAGES, 91000517, the checker blamed the swarm for a copy that was hidden during a restore",
     "SERVERS, 91000697, a wait kept naming a constraint that had been removed",
     "OUTAGES, 91001746, a waiting task on a node that was cut off started on a released copy",
-    "RESTORES, 91002852, a restore gave a rejoined machine a second record for its running task"
+    "RESTORES, 91002852, a restore gave a rejoined machine a second record for its running task",
+    "SERVERS, 91003542, the doctor overlooked the task of an update whose node was down"
   })
   void earlierFaultsStayFixed(RowsMode mode, int seed, String fault) {
     assertThat(mode.run(seed, 1).flaws()).as(fault).isEmpty();

@@ -99,7 +99,7 @@ public final class VolumeFindings {
         List<NodeId> nodes = home.nodes();
         // An update takes back a task that does not fit beside its predecessor.
         yield nodes != null
-            && (takeover == null || takeover.isMove())
+            && (takeover == null || takeover.isMove() || isAloneInSlot(state, task))
             && (home.kind() == Home.Kind.TIED || TaskWaits.isWaitingForHome(task))
             && nodes.stream()
                 .map(state::node)
@@ -108,6 +108,11 @@ public final class VolumeFindings {
       }
       case null, default -> false;
     };
+  }
+
+  private static boolean isAloneInSlot(State state, Task task) {
+    return state.tasksIn(task.serviceId(), task.slot()).stream()
+        .noneMatch(other -> other.isDesiredAlive() && !other.id().equals(task.id()));
   }
 
   /** Says to which nodes the data of a service ties it, or returns an empty string. */
