@@ -82,7 +82,9 @@ class ConfirmedRowsTest {
     "SERVERS, 91000697, a wait kept naming a constraint that had been removed",
     "OUTAGES, 91001746, a waiting task on a node that was cut off started on a released copy",
     "RESTORES, 91002852, a restore gave a rejoined machine a second record for its running task",
-    "SERVERS, 91003542, the doctor overlooked the task of an update whose node was down"
+    "SERVERS, 91003542, the doctor overlooked the task of an update whose node was down",
+    "OUTAGES, 91003760, a deleted copy was used because its disk was missing during the deletion",
+    "OUTAGES, 91004951, a deleted copy was used because its disk was missing during the deletion"
   })
   void earlierFaultsStayFixed(RowsMode mode, int seed, String fault) {
     assertThat(mode.run(seed, 1).flaws()).as(fault).isEmpty();

@@ -83,13 +83,29 @@ public final class PendingDeletions {
     return DELETIONS.with(String.valueOf(node)).find(state, name(state, scope, volume)) != null;
   }
 
+  /**
+   * Remembers the names of the volumes that a node must delete and does not list. Their disk may be
+   * missing, and return with the files after the deletion.
+   */
+  static void listed(Transaction tx, NodeId node, List<Volumes.Held> held) {
+    for (StoredRecord deletion : of(tx, node)) {
+      if (!held.contains(new Volumes.Held(scope(deletion), volume(deletion)))) {
+        markAsFormer(tx, deletion);
+      }
+    }
+  }
+
+  private static void markAsFormer(Transaction tx, StoredRecord deletion) {
+    String scope = HeldVolumes.scopeName(tx, new Volumes.Held(scope(deletion), volume(deletion)));
+    if (scope != null) {
+      VolumeMarks.setFormerCopies(tx, scope, volume(deletion));
+    }
+  }
+
   /** Drops the deletions of a removed node. Its machine may join again with those volumes. */
   public static void nodeRemoved(Transaction tx, NodeId node) {
     for (StoredRecord deletion : of(tx, node)) {
-      String scope = HeldVolumes.scopeName(tx, new Volumes.Held(scope(deletion), volume(deletion)));
-      if (scope != null) {
-        VolumeMarks.setFormerCopies(tx, scope, volume(deletion));
-      }
+      markAsFormer(tx, deletion);
       tx.delete(deletion.id());
     }
   }

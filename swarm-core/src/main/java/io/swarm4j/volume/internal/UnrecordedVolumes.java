@@ -85,6 +85,7 @@ public final class UnrecordedVolumes {
     if (node == null) {
       return;
     }
+    PendingDeletions.listed(tx, id, held);
     Set<Held> before = of(tx, id);
     Set<Held> unrecorded = new LinkedHashSet<>();
     Set<Held> prepared = held.isEmpty() ? Set.of() : ofPreparedTasks(tx, id);

@@ -143,7 +143,10 @@ public final class VolumeClaims {
                 : isAt(tx, own, name, node);
         // The leader's list of a node's volumes may be outdated, so the node checks again.
         boolean mustBeNew =
-            own == null && !mayTakeUnrecorded(tx, name) && recordsAt(tx, name, node).isEmpty();
+            own == null
+                && (!mayTakeUnrecorded(tx, name)
+                    || PendingDeletions.isPending(tx, node.id(), name.scope(), name.on(node, null)))
+                && recordsAt(tx, name, node).isEmpty();
         if (mayClaim) {
           Volume copy = claim(tx, task, node, name);
           if (mustBeNew) {
