@@ -84,7 +84,8 @@ class ConfirmedRowsTest {
     "RESTORES, 91002852, a restore gave a rejoined machine a second record for its running task",
     "SERVERS, 91003542, the doctor overlooked the task of an update whose node was down",
     "OUTAGES, 91003760, a deleted copy was used because its disk was missing during the deletion",
-    "OUTAGES, 91004951, a deleted copy was used because its disk was missing during the deletion"
+    "OUTAGES, 91004951, a deleted copy was used because its disk was missing during the deletion",
+    "OPERATIONS, 91004877, a task created a listed volume again that the backup knew as new"
   })
   void earlierFaultsStayFixed(RowsMode mode, int seed, String fault) {
     assertThat(mode.run(seed, 1).flaws()).as(fault).isEmpty();

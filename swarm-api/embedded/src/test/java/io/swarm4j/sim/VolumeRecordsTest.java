@@ -332,7 +332,7 @@ class VolumeRecordsTest extends VolumeFixture {
     if (remedy.equals("accept")) {
       user.volumes().accept("data", "w1");
     } else {
-      disk("w1").clear();
+      user.volumes().delete("data");
     }
     settle();
     assertThat(hosts("db")).containsExactly("w1");

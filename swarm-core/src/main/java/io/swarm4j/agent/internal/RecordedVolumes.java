@@ -94,10 +94,7 @@ public final class RecordedVolumes {
   /** Checks whether a volume is recorded as created, so that the node must not create it again. */
   public synchronized boolean mustExist(Held volume) {
     Known record = known.get(volume);
-    return record != null
-        && record.presence != Presence.UNSEEN
-        && !record.givenUp
-        && !creations.containsKey(volume);
+    return record != null && record.presence != Presence.UNSEEN && !record.givenUp;
   }
 
   /** Checks whether a volume must be new, and no task of this node can have created it yet. */
