@@ -61,7 +61,8 @@ final class SlotsReturnToTheirData implements Invariant {
       if (change.latest() instanceof Volume decided
           && (change.after() == null || isChosen(commit, decided))) {
         forgetSlotsOf(decided);
-      } else if (change.before() instanceof Volume released && isRecordedAgain(commit, released)) {
+      }
+      if (change.before() instanceof Volume released && isRecordedAgain(commit, released)) {
         forgetSlotsOf(released);
       }
     }

@@ -243,7 +243,7 @@ final class ConfirmedRows {
     for (Mount mount : localMounts(context.service())) {
       Use use = use(context.task(), context.service(), mount, machine);
       if (isCache(use.slot)) {
-        startCache(use);
+        startCache(use, isProtected(use.copy, container));
       } else {
         judge(use, context.name() + " on " + use.copy);
       }
@@ -286,12 +286,21 @@ final class ConfirmedRows {
   }
 
   /** Applies the choice that {@code prefers} stands for, which permits any copy. */
-  private void startCache(Use use) {
+  private void startCache(Use use, boolean isProtected) {
     spread.add(use.copy.volume);
     chosen.add(use.copy);
     homes.remove(use.slot);
     filledBeside(use.copy).stream().filter(copy -> !homes.containsValue(copy)).forEach(this::waive);
-    current.put(use.copy, new TreeSet<>(content(use.copy)));
+    if (isProtected) {
+      current.put(use.copy, new TreeSet<>(content(use.copy)));
+    }
+  }
+
+  /**
+   * Checks whether the swarm protects a copy. That holds for a folder once a server has used it.
+   */
+  private boolean isProtected(Copy copy, SimulatedContainer user) {
+    return !copy.isFolder() || current.containsKey(copy) || serverData(user, copy.machine) != null;
   }
 
   /** Returns the data of a container that runs the server, or null for any other container. */
@@ -311,10 +320,7 @@ final class ConfirmedRows {
     TaskContext context = container.context();
     for (Mount mount : localMounts(context.service())) {
       Use use = use(context.task(), context.service(), mount, machine);
-      // The swarm protects a bind folder only once a server has used it.
-      if (use.copy.isFolder()
-          && !current.containsKey(use.copy)
-          && serverData(container, machine) == null) {
+      if (!isProtected(use.copy, container)) {
         continue;
       }
       homes.put(use.slot, use.copy);

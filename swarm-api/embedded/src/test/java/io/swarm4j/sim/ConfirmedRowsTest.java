@@ -85,7 +85,9 @@ class ConfirmedRowsTest {
     "SERVERS, 91003542, the doctor overlooked the task of an update whose node was down",
     "OUTAGES, 91003760, a deleted copy was used because its disk was missing during the deletion",
     "OUTAGES, 91004951, a deleted copy was used because its disk was missing during the deletion",
-    "OPERATIONS, 91004877, a task created a listed volume again that the backup knew as new"
+    "OPERATIONS, 91004877, a task created a listed volume again that the backup knew as new",
+    "OUTAGES, 91003770, an invariant missed the release of an accepted copy that was recorded again",
+    "SERVERS, 91004476, the checker protected a folder that only a job had used as its cache"
   })
   void earlierFaultsStayFixed(RowsMode mode, int seed, String fault) {
     assertThat(mode.run(seed, 1).flaws()).as(fault).isEmpty();
