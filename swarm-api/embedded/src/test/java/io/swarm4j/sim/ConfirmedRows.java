@@ -97,6 +97,9 @@ final class ConfirmedRows {
   /** The copies for which tasks have been assigned, and whether each slot was free to take it. */
   private final Map<Use, Boolean> assigned = new LinkedHashMap<>();
 
+  /** The keys of {@link #assigned} at the time of the latest backup. */
+  private Set<Use> assignedAtBackup = Set.of();
+
   /** The names for which users have asked for several copies, or for a cache. */
   private final Set<String> spread = new HashSet<>();
 
@@ -457,8 +460,16 @@ final class ConfirmedRows {
     accepted(to);
   }
 
+  void backedUp() {
+    assignedAtBackup = Set.copyOf(assigned.keySet());
+  }
+
   /** Records a restore, after which nobody can warn of rows that no disk has any more. */
   void restored(Set<Copy> ofBackup) {
+    // The slot of a global service that the backup lacks no longer keeps a copy on its machine.
+    assigned
+        .keySet()
+        .removeIf(use -> use.slot.name.equals(use.copy.machine) && !assignedAtBackup.contains(use));
     current.keySet().stream().filter(copy -> !ofBackup.contains(copy)).forEach(forgotten::add);
     List.copyOf(current.keySet()).stream().filter(copy -> !isIntact(copy)).forEach(this::waive);
   }

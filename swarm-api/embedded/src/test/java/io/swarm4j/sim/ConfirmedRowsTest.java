@@ -87,7 +87,9 @@ class ConfirmedRowsTest {
     "OUTAGES, 91004951, a deleted copy was used because its disk was missing during the deletion",
     "OPERATIONS, 91004877, a task created a listed volume again that the backup knew as new",
     "OUTAGES, 91003770, an invariant missed the release of an accepted copy that was recorded again",
-    "SERVERS, 91004476, the checker protected a folder that only a job had used as its cache"
+    "SERVERS, 91004476, the checker protected a folder that only a job had used as its cache",
+    "RESTORES, 91005391, an invariant missed the release of an accepted copy that was recorded again",
+    "RESTORES, 91006080, the checker kept a copy for a global service that a restore had lost"
   })
   void earlierFaultsStayFixed(RowsMode mode, int seed, String fault) {
     assertThat(mode.run(seed, 1).flaws()).as(fault).isEmpty();

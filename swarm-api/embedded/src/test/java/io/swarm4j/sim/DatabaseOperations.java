@@ -548,6 +548,7 @@ final class DatabaseOperations implements AutoCloseable {
     cluster.note("a backup is taken");
     backup = cluster.view();
     copiesOfBackup = rows.inUse();
+    rows.backedUp();
   }
 
   private void restore() {
