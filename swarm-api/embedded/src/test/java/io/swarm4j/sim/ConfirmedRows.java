@@ -99,6 +99,9 @@ final class ConfirmedRows {
   /** The copies for which tasks have been assigned, and whether each slot was free to take it. */
   private final Map<Use, Boolean> assigned = new LinkedHashMap<>();
 
+  /** The keys of {@link #assigned} at the time of the latest backup. */
+  private Set<Use> assignedAtBackup = Set.of();
+
   /** The names for which users have asked for several copies, or for a cache. */
   private final Set<String> spread = new HashSet<>();
 
@@ -245,7 +248,7 @@ final class ConfirmedRows {
     for (Mount mount : localMounts(context.service())) {
       Use use = use(context.task(), context.service(), mount, machine);
       if (isCache(use.slot)) {
-        startCache(use);
+        startCache(use, isProtected(use.copy, container));
       } else {
         judge(use, context.name() + " on " + use.copy);
       }
@@ -288,12 +291,21 @@ final class ConfirmedRows {
   }
 
   /** Applies the choice that {@code prefers} stands for, which permits any copy. */
-  private void startCache(Use use) {
+  private void startCache(Use use, boolean isProtected) {
     spread.add(use.copy.volume);
     chosen.add(use.copy);
     homes.remove(use.slot);
     filledBeside(use.copy).stream().filter(copy -> !homes.containsValue(copy)).forEach(this::waive);
-    current.put(use.copy, new TreeSet<>(content(use.copy)));
+    if (isProtected) {
+      current.put(use.copy, new TreeSet<>(content(use.copy)));
+    }
+  }
+
+  /**
+   * Checks whether the swarm protects a copy. That holds for a folder once a server has used it.
+   */
+  private boolean isProtected(Copy copy, SimulatedContainer user) {
+    return !copy.isFolder() || current.containsKey(copy) || serverData(user, copy.machine) != null;
   }
 
   /** Returns the data of a container that runs the server, or null for any other container. */
@@ -313,10 +325,7 @@ final class ConfirmedRows {
     TaskContext context = container.context();
     for (Mount mount : localMounts(context.service())) {
       Use use = use(context.task(), context.service(), mount, machine);
-      // The swarm protects a bind folder only once a server has used it.
-      if (use.copy.isFolder()
-          && !current.containsKey(use.copy)
-          && serverData(container, machine) == null) {
+      if (!isProtected(use.copy, container)) {
         continue;
       }
       homes.put(use.slot, use.copy);
@@ -459,8 +468,16 @@ final class ConfirmedRows {
     lost.add(copy);
   }
 
+  void backedUp() {
+    assignedAtBackup = Set.copyOf(assigned.keySet());
+  }
+
   /** Records a restore, after which nobody can warn of rows that no disk has any more. */
   void restored(Set<Copy> ofBackup) {
+    // The slot of a global service that the backup lacks no longer keeps a copy on its machine.
+    assigned
+        .keySet()
+        .removeIf(use -> use.slot.name.equals(use.copy.machine) && !assignedAtBackup.contains(use));
     current.keySet().stream().filter(copy -> !ofBackup.contains(copy)).forEach(forgotten::add);
     List.copyOf(current.keySet()).stream().filter(copy -> !isIntact(copy)).forEach(this::waive);
   }

@@ -82,7 +82,16 @@ class ConfirmedRowsTest {
     "OPERATIONS, 91000356, a restore hid the volume of a task that had been prepared in the backup",
     "OUTAGES, 91000517, the checker blamed the swarm for a copy that was hidden during a restore",
     "SERVERS, 91000697, a wait kept naming a constraint that had been removed",
-    "OUTAGES, 91001746, a waiting task on a node that was cut off started on a released copy"
+    "OUTAGES, 91001746, a waiting task on a node that was cut off started on a released copy",
+    "RESTORES, 91002852, a restore gave a rejoined machine a second record for its running task",
+    "SERVERS, 91003542, the doctor overlooked the task of an update whose node was down",
+    "OUTAGES, 91003760, a deleted copy was used because its disk was missing during the deletion",
+    "OUTAGES, 91004951, a deleted copy was used because its disk was missing during the deletion",
+    "OPERATIONS, 91004877, a task created a listed volume again that the backup knew as new",
+    "OUTAGES, 91003770, an invariant missed the release of an accepted copy that was recorded again",
+    "SERVERS, 91004476, the checker protected a folder that only a job had used as its cache",
+    "RESTORES, 91005391, an invariant missed the release of an accepted copy that was recorded again",
+    "RESTORES, 91006080, the checker kept a copy for a global service that a restore had lost"
   })
   void earlierFaultsStayFixed(RowsMode mode, int seed, String fault) {
     assertThat(mode.run(seed, 1).flaws()).as(fault).isEmpty();
