@@ -159,8 +159,9 @@ final class NodeTransfers {
 
   /** Delays the requests for the volumes of a task that the leader no longer knows. */
   void withdrawn(TaskRun run, CompletionStage<?> removed) {
-    withdrawn.put(
-        run, removed.handleAsync((_, _) -> withdrawn.remove(run), loop).toCompletableFuture());
+    var _ =
+        withdrawn.put(
+            run, removed.handleAsync((_, _) -> withdrawn.remove(run), loop).toCompletableFuture());
   }
 
   private void begin(FileRequest.OfVolume request, Held volume, TransferStream stream) {

@@ -135,7 +135,8 @@ final class TransferStream implements TaskStreams.OpenStream {
     } catch (FileSystemException failure) {
       // Without its type, the message of this exception may be only a path.
       return new Outcome.Failed(
-          Cause.REFUSED, failure.getReason() == null ? failure.toString() : failure.getMessage());
+          Cause.REFUSED,
+          failure.getReason() == null ? failure.toString() : Failures.message(failure));
     } catch (IOException | RuntimeException | OutOfMemoryError failure) {
       return new Outcome.Failed(Cause.REFUSED, Failures.message(failure));
     } finally {
