@@ -159,9 +159,9 @@ final class NodeTransfers {
 
   /** Delays the requests for the volumes of a task that the leader no longer knows. */
   void withdrawn(TaskRun run, CompletionStage<?> removed) {
-    var _ =
-        withdrawn.put(
-            run, removed.handleAsync((_, _) -> withdrawn.remove(run), loop).toCompletableFuture());
+    withdrawn.put(
+        run,
+        removed.handleAsync((_, _) -> withdrawn.keySet().remove(run), loop).toCompletableFuture());
   }
 
   private void begin(FileRequest.OfVolume request, Held volume, TransferStream stream) {

@@ -220,8 +220,11 @@ class VolumeTransfersTest extends VolumeFixture {
     user.services().remove("db");
     settle();
     cluster.network().heal();
-    cluster.await(
-        () -> cluster.view().node(cluster.node("w1")).isSchedulable(), Duration.ofMinutes(1));
+    assertThat(
+            cluster.await(
+                () -> cluster.view().node(cluster.node("w1")).isSchedulable(),
+                Duration.ofMinutes(1)))
+        .isTrue();
     assertThat(cluster.runtime("w1").running()).isOne();
 
     operator.move("acme/data", "w2");

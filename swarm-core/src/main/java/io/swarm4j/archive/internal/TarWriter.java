@@ -125,10 +125,12 @@ public final class TarWriter implements Archive.Sink {
       if (time.getNano() == 0 && seconds >= 0) {
         putNumber("mtime", 136, 12, seconds);
       } else {
-        putNumber("mtime", 136, 12, Math.clamp(seconds, 0L, 0xffffffffL));
+        putNumber("mtime", 136, 12, Math.clamp(seconds, 0, 0xffffffffL));
         extend(
             "mtime",
-            BigDecimal.valueOf(seconds).add(BigDecimal.valueOf(time.getNano(), 9)).toPlainString());
+            BigDecimal.valueOf(time.getEpochSecond())
+                .add(BigDecimal.valueOf(time.getNano(), 9))
+                .toPlainString());
       }
     }
 

@@ -76,9 +76,10 @@ public final class VolumeTransfers {
   static boolean concern(Change change) {
     VolumeTransfer before = in(change.before());
     VolumeTransfer after = in(change.after());
-    return before == null || after == null
-        ? (before != null && before.holdsTasks()) || (after != null && after.holdsTasks())
-        : !before.withBytes(0).equals(after.withBytes(0));
+    if (before != null && after != null) {
+      return !before.withBytes(0).equals(after.withBytes(0));
+    }
+    return (before != null && before.holdsTasks()) || (after != null && after.holdsTasks());
   }
 
   /** Returns the transfer for which a slot with the given record, or with none, must wait. */

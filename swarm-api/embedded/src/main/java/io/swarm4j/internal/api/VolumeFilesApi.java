@@ -134,9 +134,7 @@ record VolumeFilesApi(Host host, boolean isOperator, String volume) {
     // Among nodes that share the files, only the node of a writer can pause it.
     NodeId node =
         named.plans().holders(copy).stream()
-            .filter(id ->
-                state.node(id) instanceof Node each
-                    && each.status().state() == Node.NodeState.READY)
+            .filter(id -> isReady(state.node(id)))
             .max(Comparator.comparingLong(id -> runningOn(state, id, copy)))
             .orElse(copy.home());
     return ArchiveStream.download(
@@ -242,8 +240,7 @@ record VolumeFilesApi(Host host, boolean isOperator, String volume) {
             .watches()
             .awaitAsync(
                 view ->
-                    !(view.node(to.id()) instanceof Node node
-                            && node.status().state() == Node.NodeState.READY)
+                    !isReady(view.node(to.id()))
                         || !VolumeTransfers.isBeingCleared(
                             view, host.scope(), named.name(), to.id()),
                 PATIENCE)
@@ -342,5 +339,9 @@ record VolumeFilesApi(Host host, boolean isOperator, String volume) {
         0,
         0,
         null);
+  }
+
+  private static boolean isReady(@Nullable Node node) {
+    return node != null && node.status().state() == Node.NodeState.READY;
   }
 }
