@@ -167,6 +167,13 @@ final class NodeLiveness {
             images.unneeded(store.view(), beat.images()),
             NeededImages.abandoned(store.view(), beat.images()),
             images.superseded(store.view(), beat.images())));
+    // The report comes first, because it may be older than the deletions that this heartbeat
+    // confirms.
+    Payload ledger = beat.ledger();
+    if (ledger != null) {
+      VolumeReport report = Encoded.read(VolumeReport.class, ledger);
+      write(tx -> VolumeCopies.report(tx, session.node, report));
+    }
     if (!beat.deleted().isEmpty()) {
       write(tx ->
           PendingDeletions.of(tx, session.node).stream()
@@ -176,11 +183,6 @@ final class NodeLiveness {
     List<Volumes.Held> volumes = beat.volumes();
     if (volumes != null) {
       write(tx -> UnrecordedVolumes.report(tx, session.node, volumes));
-    }
-    Payload ledger = beat.ledger();
-    if (ledger != null) {
-      VolumeReport report = Encoded.read(VolumeReport.class, ledger);
-      write(tx -> VolumeCopies.report(tx, session.node, report));
     }
     if (!beat.unreportedWriters()
         && LostRevisions.of(store.view()).unreported().contains(session.node)) {

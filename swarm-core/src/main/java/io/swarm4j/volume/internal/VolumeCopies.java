@@ -109,7 +109,10 @@ public final class VolumeCopies {
       String scope = HeldVolumes.scopeName(tx, sighting.volume());
       Volume copy =
           scope == null ? null : tx.volume(VolumeId.of(scope, sighting.volume().name(), node));
-      if (copy != null && of(tx, copy).since() == sighting.since()) {
+      // The files that await their deletion are not those of a record that was made since.
+      if (copy != null
+          && of(tx, copy).since() == sighting.since()
+          && !PendingDeletions.isPending(tx, node, copy.scope(), copy.name())) {
         update(tx, copy, facts -> facts.withPresence(sighting.presence()));
         VolumeCatalog.forgetIfGone(tx, copy);
       }
