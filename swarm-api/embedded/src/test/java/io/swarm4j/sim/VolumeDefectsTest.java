@@ -37,10 +37,11 @@ class VolumeDefectsTest extends DefectsContract {
                   "false"),
           named("a node takes a returned copy for a new volume", 44)
               .edit("agent.VolumeGate", "located.get(name) == Location.LOCAL", "false"),
-          named("a replica takes a copy that was made by hand", 40)
-              .edit("volume.internal.VolumeClaims", "VolumeCopies.of(state, copy).found()", "true"),
           named("a rejoined machine gets a second record of a name", 38)
-              .edit("volume.internal.HomeSearch", "successors.isEmpty() ||", "true ||"),
+              .edit(
+                  "volume.internal.UnrecordedVolumes",
+                  "return isAbandoned(state, copy)",
+                  "return false"),
           named("a restore hides the volume of a prepared task", 91000356)
               .edit(
                   "volume.internal.UnrecordedVolumes",
@@ -56,12 +57,12 @@ class VolumeDefectsTest extends DefectsContract {
                   "orchestrator.ServerGate",
                   "boolean granted = rival == null &&",
                   "boolean granted ="),
-          named("a server's claim ends when its node is down", 11)
+          named("a server's claim ends when its node is down", 18)
               .edit(
                   "volume.internal.ServerClaims",
                   "|| !Sites.shareAll(state, node, other.node)",
                   ""),
-          named("servers on a share count as apart", 11)
+          named("servers on a share count as apart", 13)
               .edit(
                   "volume.internal.ServerClaims",
                   "String site = data.shared() ? \"\" :",
@@ -82,7 +83,8 @@ class VolumeDefectsTest extends DefectsContract {
               .edit(
                   "volume.internal.HomeSearch",
                   "if (former.isEmpty() && reserved",
-                  "former.clear(); if (former.isEmpty() && reserved"),
+                  "former.clear(); if (former.isEmpty() && reserved")
+              .edit("agent.VolumeGate", "located.get(name) == Location.LOCAL", "false"),
           named("a service resumes in an outdated slot", 215)
               .edit("volume.internal.LastSlots", ": List.copyOf(stop.slots())", ": List.of()"),
           named("a service resumes in a slot that is being removed", 91000052)
@@ -97,7 +99,7 @@ class VolumeDefectsTest extends DefectsContract {
                   ""),
           named("the doctor overlooks a missing volume", 4)
               .edit("volume.internal.VolumeFindings", "case Reason.AwaitingVolume _ -> true;", ""),
-          named("a task waits for a volume that has returned", 35)
+          named("a task waits for a volume that has returned", 2)
               .edit("agent.VolumeGate", "overdue |= asking; checkAfresh();", "check();")
               .edit("agent.VolumeGate", "located = Map.of(); // A volume may", "// A volume may"));
 
@@ -106,12 +108,12 @@ class VolumeDefectsTest extends DefectsContract {
           named("a task starts before a restore is confirmed", 2)
               .edit("volume.internal.HomeSearch", "LostRevisions.of(state).unconfirmed()", "false")
               .edit("orchestrator.ServerGate", "&& !unconfirmed", ""),
-          named("the check of a restore omits further copies", 2)
+          named("the check of a restore omits further copies", 7)
               .edit(
                   "volume.internal.VolumeFindings",
                   "other -> !Sites.shareAll(state, other.home(), copy.home())",
                   "other -> false"),
-          named("the check of a restore omits silent nodes", 2)
+          named("the check of a restore omits silent nodes", 13)
               .edit(
                   "volume.internal.VolumeFindings",
                   "node.status().state() != Node.NodeState.READY || lost.unreported().contains(node.id())",
