@@ -89,7 +89,8 @@ class ConfirmedRowsTest {
     "OUTAGES, 91003770, an invariant missed the release of an accepted copy that was recorded again",
     "SERVERS, 91004476, the checker protected a folder that only a job had used as its cache",
     "RESTORES, 91005391, an invariant missed the release of an accepted copy that was recorded again",
-    "RESTORES, 91006080, the checker kept a copy for a global service that a restore had lost"
+    "RESTORES, 91006080, the checker kept a copy for a global service that a restore had lost",
+    "OPERATIONS, 1077, the doctor overlooked a server that a paused update kept waiting"
   })
   void earlierFaultsStayFixed(RowsMode mode, int seed, String fault) {
     assertThat(mode.run(seed, 1).flaws()).as(fault).isEmpty();

@@ -10,6 +10,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.Volume;
@@ -94,6 +95,8 @@ public final class VolumeFindings {
     return switch (task.status().reason()) {
       case Reason.AwaitingVolume _ -> true;
       case Reason.AwaitingStorage _ -> ServerClaims.of(state, task.id()) != null;
+      case Reason.AwaitingPredecessor(TaskId former) ->
+          ServerClaims.of(state, task.id()) != null && isKeptByPause(state, former);
       case Reason.NoSuitableNode _ -> {
         Home home = Home.of(state, task);
         List<NodeId> nodes = home.nodes();
@@ -108,6 +111,17 @@ public final class VolumeFindings {
       }
       case null, default -> false;
     };
+  }
+
+  /** Checks whether a task keeps running because the update of its service is paused. */
+  private static boolean isKeptByPause(State state, TaskId id) {
+    Task task = state.task(id);
+    Service service =
+        task == null || !task.isDesiredAlive() ? null : state.service(task.serviceId());
+    UpdateStatus update = service == null ? null : service.updateStatus();
+    return update != null
+        && (update.state() == UpdateStatus.State.PAUSED
+            || update.state() == UpdateStatus.State.ROLLBACK_PAUSED);
   }
 
   private static boolean isAloneInSlot(State state, Task task) {
