@@ -41,8 +41,26 @@ public final class TarReader implements Archive {
     buffered.mark(2);
     boolean compressed = (buffered.read() | buffered.read() << 8) == GZIPInputStream.GZIP_MAGIC;
     buffered.reset();
-    in = compressed ? new BufferedInputStream(new GZIPInputStream(buffered, BUFFER)) : buffered;
+    in = compressed ? new BufferedInputStream(decompressed(buffered)) : buffered;
     current = next();
+  }
+
+  /** Decompresses a stream, and explains its early end, for which the JDK may give no message. */
+  private static InputStream decompressed(InputStream gzip) throws IOException {
+    try {
+      return new GZIPInputStream(gzip, BUFFER) {
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
+          try {
+            return super.read(into, offset, length);
+          } catch (EOFException _) {
+            throw truncated();
+          }
+        }
+      };
+    } catch (EOFException _) {
+      throw truncated();
+    }
   }
 
   /** Returns the entry that {@link #forEach} passes on first, or null if the archive is empty. */

@@ -96,6 +96,19 @@ class TarTest {
   }
 
   @Test
+  void aCompressedArchiveThatEndsEarlyIsReportedAsTruncated() throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (OutputStream gzip = new GZIPOutputStream(out)) {
+      gzip.write(tar(List.of(entry("a", Kind.FILE).withSize(3))));
+    }
+
+    for (int length = 0; length < out.size(); length++) {
+      byte[] part = Arrays.copyOf(out.toByteArray(), length);
+      assertThatThrownBy(() -> read(part)).hasMessageContaining("truncated");
+    }
+  }
+
+  @Test
   void otherBytesAreNoArchive() {
     assertThatThrownBy(() -> read("text ".repeat(500).getBytes(UTF_8)))
         .hasMessageContaining("neither a tar nor a tar.gz");
