@@ -697,10 +697,11 @@ public final class Agent implements AutoCloseable {
 
   private CompletionStage<Void> retire(Duration limit, boolean detaches) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    loop.execute(() -> {
-      shutdown.leave(true);
-      afterAdoption(limit, () -> shutdown.retire(limit, detaches, ended));
-    });
+    loop.execute(() ->
+        afterPauses(() -> {
+          shutdown.leave(true);
+          afterAdoption(limit, () -> shutdown.retire(limit, detaches, ended));
+        }));
     return ended;
   }
 
@@ -762,7 +763,8 @@ public final class Agent implements AutoCloseable {
   public CompletionStage<Void> prepareRestart(Duration wait) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     loop.execute(() -> {
-      announce(wait, () -> shutdown.stopLeasedTasks(done), () -> refuseRestart(done));
+      announce(
+          wait, () -> afterPauses(() -> shutdown.stopLeasedTasks(done)), () -> refuseRestart(done));
     });
     return done;
   }
@@ -797,8 +799,17 @@ public final class Agent implements AutoCloseable {
                 () ->
                     Callbacks.thenRun(
                         shutdown.stopAllButLasting(limit), () -> done.complete(confirmed)));
-    loop.execute(() -> announce(wait, () -> stop.accept(true), () -> stop.accept(false)));
+    loop.execute(() ->
+        announce(
+            wait,
+            () -> afterPauses(() -> stop.accept(true)),
+            () -> afterPauses(() -> stop.accept(false))));
     return done;
+  }
+
+  /** Resumes the tasks that archives have paused, and then runs a step that ends this process. */
+  private void afterPauses(Runnable step) {
+    shutdown.afterResumption(transfers.endPauses(), step);
   }
 
   private void announce(Duration wait, Runnable confirmed, Runnable unconfirmed) {

@@ -211,6 +211,15 @@ final class AgentShutdown {
                 .toArray(CompletableFuture[]::new)));
   }
 
+  /** Runs a step once paused tasks have resumed, or after a short wait for a slow engine. */
+  void afterResumption(CompletableFuture<?> resumption, Runnable step) {
+    if (resumption.isDone()) {
+      step.run();
+    } else {
+      Callbacks.thenRun(within(DETACH_MARGIN, resumption), step);
+    }
+  }
+
   /** Returns a stage that completes on the loop when a step has ended, or the limit has passed. */
   private CompletionStage<Void> within(Duration limit, CompletionStage<?> step) {
     CompletableFuture<Void> over = new CompletableFuture<>();

@@ -59,6 +59,9 @@ final class NodeTransfers {
   /** The removals of the tasks that the leader has withdrawn while they could still write. */
   private final Map<TaskRun, CompletableFuture<?>> withdrawn = new LinkedHashMap<>();
 
+  /** Whether the node's process is about to end, and could not resume a task. */
+  private boolean refusesPauses;
+
   private record Queued(FileRequest.OfVolume request, TransferStream stream) {}
 
   NodeTransfers(Agent agent, Loop loop, Collection<TaskRun> runs) {
@@ -189,6 +192,8 @@ final class NodeTransfers {
                 + " writes to volume "
                 + volume.name()
                 + "; stop it, or have it paused with --pause or archivePausingWriters");
+      } else if (refusesPauses) {
+        stream.fail(Cause.REFUSED, "the node is restarting; try again when it is back");
       } else if (run.isStopping() || run.status().container() == null) {
         stream.fail(Cause.REFUSED, task + " is starting or stopping; try again");
       } else if (!(run.container() instanceof TaskStorage files)) {
@@ -250,6 +255,26 @@ final class NodeTransfers {
 
   private boolean isPaused(TaskRun run) {
     return bound.getOrDefault(run, Map.of()).containsValue(true);
+  }
+
+  /**
+   * Ends the transfers that keep tasks paused, and refuses further pauses. A task that outlasts
+   * this process would otherwise stay paused until the next process has adopted it.
+   *
+   * @return a future that completes when the paused tasks run again
+   */
+  CompletableFuture<?> endPauses() {
+    refusesPauses = true;
+    List<CompletableFuture<?>> resumptions = new ArrayList<>();
+    for (TaskRun run : bound.keySet().stream().filter(this::isPaused).toList()) {
+      for (TransferStream stream : List.copyOf(bound.getOrDefault(run, Map.of()).keySet())) {
+        stream.fail(Cause.REFUSED, "the transfer was given up, because the node is restarting");
+      }
+      if (run.container() instanceof TaskStorage files) {
+        resumptions.add(files.resume().toCompletableFuture());
+      }
+    }
+    return CompletableFuture.allOf(resumptions.toArray(CompletableFuture[]::new));
   }
 
   /**
