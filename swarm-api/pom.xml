@@ -281,6 +281,9 @@
                   <exclude>io.swarm4j.model.ContainerSpec#ContainerSpec(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
                   <exclude>io.swarm4j.model.ContainerSpec#ContainerSpec(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
                   <exclude>io.swarm4j.model.ContainerSpecBuilder#ContainerSpec(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.ContainerSpec#ContainerSpec(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.ContainerSpecBuilder#ContainerSpec(*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.model.NetworkSpecBuilder#NetworkSpec(*,*,*,*,*,*,*,*,*,*)</exclude>
                   <exclude>io.swarm4j.model.JobPolicy#JobPolicy(*,*,*,*,*,*)</exclude>
                   <exclude>io.swarm4j.model.JobPolicyBuilder#JobPolicy(*,*,*,*,*,*)</exclude>
                   <exclude>io.swarm4j.model.JobRun#JobRun(*,*,*,*,*,*,*,*,*)</exclude>

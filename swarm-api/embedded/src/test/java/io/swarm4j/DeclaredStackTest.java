@@ -143,7 +143,7 @@ class DeclaredStackTest {
           .singleElement()
           .asString()
           .startsWith("task=db.1 waits: volume rows of db.1 is on node " + home)
-          .contains("swarm4j volume accept rows@" + home);
+          .contains("swarm4j volume move rows@" + home);
     }
   }
 }

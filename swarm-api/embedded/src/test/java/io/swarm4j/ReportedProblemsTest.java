@@ -55,7 +55,8 @@ class ReportedProblemsTest {
 
   @Test
   void eachWayToDeployLogsEachWarningOnce(@TempDir Path folder) throws IOException {
-    String text = "services: {web: {image: app, replicas: 3, deploy: {labels: {swarm4j.x: y}}}}";
+    String text =
+        "services: {web: {image: app, container_name: web, deploy: {labels: {swarm4j.x: y}}}}";
     Path file = Files.writeString(folder.resolve("shop.yml"), text);
     Stacks stacks = swarm.stacks();
     stacks.deployText("services: {web: {image: app}}", ComposeOptions.of("update"));
@@ -73,7 +74,7 @@ class ReportedProblemsTest {
     ways.forEach((name, way) -> {
       int before = log.warnings().size();
       List<String> returned = way.get().warnings();
-      assertThat(returned).hasSize(2).first().asString().contains("deploy.replicas");
+      assertThat(returned).hasSize(2).first().asString().contains("container_name");
       assertThat(log.warnings().subList(before, log.warnings().size()))
           .as(name)
           .zipSatisfy(

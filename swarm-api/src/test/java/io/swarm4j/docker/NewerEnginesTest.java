@@ -123,7 +123,7 @@ class NewerEnginesTest {
     JsonNode created = create(spec, BRIDGE);
 
     assertThat(created.at("/HostConfig/Mounts/0/BindOptions/NonRecursive").asBoolean()).isTrue();
-    assertThat(created.at("/HostConfig/Mounts/1/TmpfsOptions/Options")).hasToString("[[\"exec\"]]");
+    assertThat(created.at("/HostConfig/Tmpfs")).hasToString("{\"/run\":\"exec\"}");
   }
 
   @Test

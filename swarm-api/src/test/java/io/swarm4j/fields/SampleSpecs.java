@@ -78,7 +78,17 @@ final class SampleSpecs {
   }
 
   static List<Record> ofComposeFile() {
-    return Stream.of(COMPOSE.services(), COMPOSE.networks(), COMPOSE.secrets(), COMPOSE.configs())
+    Stack project =
+        ComposeFile.read(
+            Path.of("src/test/resources/io/swarm4j/fields/project.yml"),
+            ComposeOptions.builder("p").meaning(ComposeOptions.Meaning.COMPOSE).build());
+    return Stream.of(
+            project.services(),
+            project.networks(),
+            COMPOSE.services(),
+            COMPOSE.networks(),
+            COMPOSE.secrets(),
+            COMPOSE.configs())
         .<Record>flatMap(List::stream)
         .toList();
   }

@@ -9,9 +9,9 @@ import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.swarm4j.fields.Components.Place;
-import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.EngineOptions;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Privileges;
@@ -119,7 +119,12 @@ class SpecFieldsTest {
     Set<String> read = readsOf(classesIn(runtime));
     if (runtime.equals("docker")) {
       // The other runtimes refuse or ignore privileges and DNS settings as a whole.
-      for (Class<?> type : List.of(Privileges.class, ContainerSpec.DnsConfig.class)) {
+      for (Class<?> type :
+          List.of(
+              Privileges.class,
+              ContainerSpec.DnsConfig.class,
+              EngineOptions.class,
+              NetworkSpec.OnEngine.class)) {
         settings.addAll(Components.below(type).keySet());
       }
     }
@@ -166,19 +171,6 @@ class SpecFieldsTest {
         .containsOnly("ContainerMounts", "LegacyBinds");
   }
 
-  @Test
-  void containersOfTestsReadEveryOptionOfTheEngine() throws IOException {
-    assertHandledOrExcepted(
-        "engine-options",
-        Components.below(EngineOptions.class, EngineOptions.OfNetwork.class).keySet(),
-        readsOf(classesIn("docker")),
-        "apply these options in io.swarm4j.docker.internal.pod");
-  }
-
-  /** Java code is exempt, because it runs in the application's process, which nothing isolates. */
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"docker", "process", "ContainerMounts", "LegacyBinds", "UnsupportedSettings"})
   void aSettingThatRestrictsATaskHasNoException(String place) throws IOException {
     assertThat(exceptions(place))
         .as("apply or refuse these settings")
@@ -205,9 +197,7 @@ class SpecFieldsTest {
       JavaClass owner = access.getTargetOwner();
       String name = access.getName();
       boolean copies = name.startsWith("with") || owner.getName().contains("Builder");
-      if (owner.getName().startsWith(EngineOptions.class.getName())) {
-        read.add(owner.getSimpleName() + "." + name);
-      } else if (owner.getPackageName().equals("io.swarm4j.model") && !copies) {
+      if (owner.getPackageName().equals("io.swarm4j.model") && !copies) {
         read.add(owner.getSimpleName() + "." + name);
         access
             .getTarget()

@@ -68,6 +68,7 @@ import org.jspecify.annotations.Nullable;
  *     linux/amd64}, or null for that of the engine. Since 0.12.0
  * @param pull true to pull the image before each task, false never to pull it, or null to leave
  *     that to the node. A node whose pull policy is {@code NEVER} pulls nothing. Since 0.12.0
+ * @param engine the settings that only a container engine has, or null for none. Since 0.13.0
  */
 @RecordBuilder
 public record ContainerSpec(
@@ -103,7 +104,8 @@ public record ContainerSpec(
     List<String> envOrder,
     int oomScoreAdj,
     @Nullable String platform,
-    @Nullable Boolean pull)
+    @Nullable Boolean pull,
+    @SinceLevel(13) @Nullable EngineOptions engine)
     implements ContainerSpecBuilder.With {
 
   /**
@@ -166,6 +168,7 @@ public record ContainerSpec(
    * @param oomScoreAdj the adjustment of the kernel's out-of-memory score, from -1000 to 1000
    * @param platform the platform of the image, or null for that of the engine
    * @param pull whether to pull the image before each task, or null to leave that to the node
+   * @param engine the settings that only a container engine has, or null for none
    * @throws InvalidSpecException if the image is missing or malformed, another value is invalid, or
    *     a list contains duplicates
    * @since 0.12.0
@@ -188,6 +191,7 @@ public record ContainerSpec(
     moreHosts = Copies.list(moreHosts);
     hiddenEnv = Copies.list(hiddenEnv);
     envOrder = Copies.list(envOrder);
+    engine = EngineOptions.NONE.equals(engine) ? null : engine;
     Check check = Check.of("ContainerSpec");
     check
         .that(
@@ -258,6 +262,15 @@ public record ContainerSpec(
    */
   public Duration effectiveStopGrace() {
     return Copies.or(stopGracePeriod, DEFAULT_STOP_GRACE);
+  }
+
+  /**
+   * {@return the settings for a container engine, which are {@link EngineOptions#NONE} by default}
+   *
+   * @since 0.13.0
+   */
+  public EngineOptions effectiveEngine() {
+    return Copies.or(engine, EngineOptions.NONE);
   }
 
   /**

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param encrypted whether the network's traffic between nodes is encrypted. The default is false
  * @param pools the subnets of the network, or an empty list to allocate a free subnet when the
  *     network is first used
+ * @param engine the settings of the engine's network that stands for this network under {@code
+ *     docker()} and {@code containers()}, or null for the engine's defaults. Since 0.13.0
  */
 @RecordBuilder
 public record NetworkSpec(
@@ -38,7 +40,8 @@ public record NetworkSpec(
     boolean ingress,
     boolean ipv6,
     boolean encrypted,
-    List<IpPool> pools)
+    List<IpPool> pools,
+    @SinceLevel(13) @Nullable OnEngine engine)
     implements NetworkSpecBuilder.With {
 
   /**
@@ -56,6 +59,7 @@ public record NetworkSpec(
    * @param encrypted whether the network's traffic between nodes is encrypted
    * @param pools the subnets of the network, or an empty list to allocate a free subnet when the
    *     network is first used
+   * @param engine the settings of the engine's network, or null for the engine's defaults
    * @throws InvalidSpecException if the name is invalid, two subnets overlap, or an ingress network
    *     is attachable
    */
@@ -74,6 +78,38 @@ public record NetworkSpec(
         "false: the ingress network cannot be attachable");
     checkDisjoint(pools.stream().map(IpPool::subnet).toList(), check);
     check.orThrow();
+  }
+
+  /**
+   * Creates a network spec without settings for an engine.
+   *
+   * @param name the name of the network, which must be a DNS label and unique in its scope
+   * @param labels free-form metadata
+   * @param driver the name of the network driver; null means {@code overlay}
+   * @param options the options of the driver
+   * @param internal whether the network gives its tasks no access to the outside
+   * @param attachable whether standalone containers may join the network
+   * @param ingress whether this is the swarm's single ingress network, which carries the traffic of
+   *     published ports
+   * @param ipv6 whether the network has IPv6 addresses in addition to IPv4 addresses
+   * @param encrypted whether the network's traffic between nodes is encrypted
+   * @param pools the subnets of the network, or an empty list to allocate a free subnet when the
+   *     network is first used
+   * @throws InvalidSpecException if a value is invalid
+   */
+  public NetworkSpec(
+      String name,
+      Map<String, String> labels,
+      String driver,
+      Map<String, String> options,
+      boolean internal,
+      boolean attachable,
+      boolean ingress,
+      boolean ipv6,
+      boolean encrypted,
+      List<IpPool> pools) {
+    this(
+        name, labels, driver, options, internal, attachable, ingress, ipv6, encrypted, pools, null);
   }
 
   /**
@@ -115,6 +151,36 @@ public record NetworkSpec(
    */
   public static NetworkSpec overlay(String name) {
     return NetworkSpecBuilder.builder().name(name).build();
+  }
+
+  /**
+   * The settings of a container engine's bridge network. They are separate from those of the
+   * swarm's network, whose addresses the containers of {@code docker()} never see.
+   *
+   * @param external the name of an existing network of the engine that the containers join, or null
+   *     to create a network
+   * @param options the options of the bridge driver
+   * @param ipv6 whether the containers also get IPv6 addresses
+   * @param pools the subnets, or an empty list to let the engine choose one
+   * @param ipamOptions the options of the engine's address manager
+   * @since 0.13.0
+   */
+  public record OnEngine(
+      @Nullable String external,
+      Map<String, String> options,
+      boolean ipv6,
+      List<IpPool> pools,
+      Map<String, String> ipamOptions) {
+
+    /** The settings of a network that the engine creates with its defaults. */
+    public static final OnEngine DEFAULT = new OnEngine(null, Map.of(), false, List.of(), Map.of());
+
+    /** Creates the settings. Null lists and maps are treated as empty. */
+    public OnEngine {
+      options = Copies.map(options);
+      pools = Copies.list(pools);
+      ipamOptions = Copies.map(ipamOptions);
+    }
   }
 
   /**

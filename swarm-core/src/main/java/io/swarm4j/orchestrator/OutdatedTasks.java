@@ -27,7 +27,7 @@ import java.util.Objects;
  * placement differs, the task is kept on two conditions. Its node must satisfy the new placement,
  * and the new placement must not add a required affinity rule or topology limit. Changing the
  * replicas, labels or policies replaces no task, except for the labels that fence tasks. Nor does
- * setting a field explicitly to its default value.
+ * setting a field explicitly to its default value, or changing whether the image is pulled.
  *
  * <p>A task of an earlier spec is also outdated if it has an old version of a secret or config
  * whose change policy is {@code RESTART}.
@@ -180,7 +180,7 @@ public final class OutdatedTasks {
    * task, so the cheap comparisons come first. Creating a modified spec is expensive, because specs
    * validate themselves.
    */
-  private static boolean runsTheSame(TaskSpec old, TaskSpec now) {
+  public static boolean runsTheSame(TaskSpec old, TaskSpec now) {
     RestartPolicy restart = now.effectiveRestart();
     return old.forceUpdate() == now.forceUpdate()
         && runsTheSame(old.container(), now.container())
@@ -194,8 +194,9 @@ public final class OutdatedTasks {
   private static boolean runsTheSame(ContainerSpec old, ContainerSpec now) {
     Duration grace = now.effectiveStopGrace();
     return old.equals(now)
-        || (!Objects.equals(old.stopGracePeriod(), now.stopGracePeriod())
+        || ((!Objects.equals(old.stopGracePeriod(), now.stopGracePeriod())
+                || !Objects.equals(old.pull(), now.pull()))
             && old.effectiveStopGrace().equals(grace)
-            && old.withStopGracePeriod(grace).equals(now.withStopGracePeriod(grace)));
+            && old.withStopGracePeriod(now.stopGracePeriod()).withPull(now.pull()).equals(now));
   }
 }

@@ -18,7 +18,8 @@ public interface AdmissionPolicy {
 
   /**
    * The default policy. It allows added capabilities, as Docker does, and rejects privileged mode
-   * and host devices.
+   * and host devices. A tenant's task may not choose a runtime, or join a namespace of the host or
+   * of a foreign container, through its {@link io.swarm4j.model.EngineOptions}.
    */
   AdmissionPolicy STANDARD = new StandardAdmission();
 

@@ -7,6 +7,7 @@ import io.swarm4j.agent.internal.PortRoutes;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineDiscovery;
 import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.docker.internal.container.EngineInventory;
 import io.swarm4j.docker.internal.image.ImageRecords;
 import io.swarm4j.docker.internal.server.DeploymentEngine;
 import io.swarm4j.docker.internal.server.ManagedContainers;
@@ -170,6 +171,14 @@ record DockerFactory(Consumer<DockerRuntime.Builder> options)
       nodes.removeIf(each -> !each.isOpen());
       nodes.add(runtime.managed());
       return runtime;
+    }
+
+    @Override
+    public Optional<CompletionStage<Inventory>> inventory() {
+      return nodes.stream()
+          .filter(ManagedContainers::isOpen)
+          .findFirst()
+          .map(node -> EngineInventory.of(node.server().common()));
     }
 
     @Override

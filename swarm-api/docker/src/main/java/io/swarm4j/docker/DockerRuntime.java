@@ -21,6 +21,7 @@ import io.swarm4j.docker.internal.client.RetryQueue;
 import io.swarm4j.docker.internal.container.ContainerAdmission;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.container.LogRotation;
+import io.swarm4j.docker.internal.container.OtherContainers;
 import io.swarm4j.docker.internal.image.ImageCollector;
 import io.swarm4j.docker.internal.image.ImageDisk;
 import io.swarm4j.docker.internal.image.ImageRecords;
@@ -187,7 +188,8 @@ public final class DockerRuntime implements Runtime {
                 () -> logDriver(rotation),
                 socket,
                 labels,
-                swarm != null),
+                swarm != null,
+                new OtherContainers(engine, swarm == null ? () -> View.EMPTY : swarm.views())),
             new BlockingRetries(watch, time.newChance()),
             signals,
             inspections,

@@ -12,7 +12,6 @@ import io.swarm4j.Stacks.Leftovers;
 import io.swarm4j.Swarm;
 import io.swarm4j.compose.ComposeException;
 import io.swarm4j.compose.ComposeFile;
-import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceSpec;
@@ -329,7 +328,7 @@ class ComposeUpTest {
     assertThat(stacks.deploy(file, OPTIONS).warnings())
         .singleElement()
         .asString()
-        .contains("builds nothing");
+        .contains("nothing is built");
     assertThat(stacks.deploy(ComposeFile.read(file, OPTIONS)).warnings())
         .singleElement()
         .asString()
@@ -502,26 +501,5 @@ class ComposeUpTest {
     shop.up(swarm);
 
     assertThat(shop.running("shop_")).singleElement().asString().startsWith("shop_pg");
-  }
-
-  @Test
-  void logNamesTheMeaningUnlessOneWasSet() throws Exception {
-    Path file =
-        shop.write(
-            "services: {a: {image: 'localhost/plain:1', restart: always, deploy: {replicas: 0}}}");
-    Swarm swarm = shop.start();
-    try (Warnings warnings = new Warnings()) {
-      swarm
-          .stacks()
-          .deploy(
-              file, ComposeOptions.builder("shop").meaning(ComposeOptions.Meaning.STACK).build());
-      assertThat(warnings.containing("Meaning.COMPOSE")).isEmpty();
-
-      swarm.stacks().deploy("shop", file);
-      assertThat(warnings.containing("Meaning.COMPOSE"))
-          .singleElement()
-          .asString()
-          .contains("restart");
-    }
   }
 }

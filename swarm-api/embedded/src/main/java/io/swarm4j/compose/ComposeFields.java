@@ -1,10 +1,13 @@
 package io.swarm4j.compose;
 
+import io.swarm4j.compose.Project.Need;
+import io.swarm4j.compose.Vocabulary.Treatment;
 import io.swarm4j.model.Fault.Code;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -73,25 +76,62 @@ final class ComposeFields {
   }
 
   private void add(String key, Yaml.Entry entry) {
-    boolean strict = section.reading().strict();
-    if (vocabulary.knows(key) || (!strict && vocabulary.translates(key))) {
-      values.put(key, section.child(key, entry));
-    } else if (ExtensionKeys.isExtension(key)) {
+    ReadContext reading = section.reading();
+    if (!vocabulary.knows(key) && ExtensionKeys.isExtension(key)) {
       checkExtension(key, entry);
-    } else if (strict || !vocabulary.isHarmless(key)) {
-      String remedy = vocabulary.remedy(key);
-      section
-          .reading()
-          .drop(
-              new ComposeFault(
-                  entry.mark(),
-                  remedy == null ? Code.INVALID : Code.UNSUPPORTED,
-                  section.under(key),
-                  key,
-                  remedy == null
-                      ? "unknown key" + UnusualSpaces.hint(key) + suggestionFor(key)
-                      : remedy));
+      return;
     }
+    Vocabulary.Rule rule = vocabulary.rule(key);
+    Treatment treatment = reading.isProject() ? rule.inProject() : rule.inStack();
+    Value value = section.child(key, entry);
+    if (treatment == Treatment.READ || (treatment == Treatment.TRANSLATED && !reading.strict())) {
+      values.put(key, value);
+      return;
+    }
+    ComposeFault report = report(key, entry, rule);
+    switch (treatment) {
+      case ENGINE -> {
+        if (!value.isUnset()) {
+          values.put(key, value);
+          reading.needs(Need.CONTAINER, report);
+        }
+      }
+      case SKIPPED -> {
+        if (reading.strict()) {
+          reading.fault(report);
+        }
+      }
+      case OF_COMPOSE, APPLIED -> {
+        if (value.isUnset()) {
+          reading.drop(report);
+        } else {
+          reading.needs(treatment == Treatment.APPLIED ? Need.UNSUPPORTED : Need.COMPOSE, report);
+        }
+      }
+      case REFUSED -> reading.reject(report);
+      case READ, TRANSLATED, IGNORED -> reading.drop(report);
+    }
+  }
+
+  private ComposeFault report(String key, Yaml.Entry entry, Vocabulary.Rule rule) {
+    if (rule.remedy().isEmpty()) {
+      return new ComposeFault(
+          entry.mark(),
+          Code.INVALID,
+          section.under(key),
+          key,
+          "unknown key" + UnusualSpaces.hint(key) + suggestionFor(key));
+    }
+    boolean needsCompose =
+        !section.reading().isProject()
+            && rule.inStack() == Treatment.REFUSED
+            && (rule.inProject() == Treatment.READ || rule.inProject() == Treatment.ENGINE);
+    return new ComposeFault(
+        entry.mark(),
+        Code.UNSUPPORTED,
+        section.under(key),
+        key,
+        rule.remedy() + (needsCompose ? ServiceKeys.OR_COMPOSE : ""));
   }
 
   /**
@@ -102,7 +142,7 @@ final class ComposeFields {
    */
   private void checkExtension(String key, Yaml.Entry entry) {
     Optional<String> meant =
-        entry.anchored() || vocabulary.isReadElsewhere(key)
+        entry.anchored() || vocabulary.rules().containsKey(key)
             ? Optional.empty()
             : ExtensionKeys.suggestedPath(key);
     if (meant.isEmpty()) {
@@ -159,7 +199,7 @@ final class ComposeFields {
    * without a value, records an error and returns null.
    */
   @Nullable Value get(String key) {
-    if (!vocabulary.knows(key) && !vocabulary.translates(key)) {
+    if (!vocabulary.knows(key) && !vocabulary.rules().containsKey(key)) {
       throw new IllegalStateException(
           "the vocabulary of this section does not declare the key " + key);
     }
@@ -189,6 +229,20 @@ final class ComposeFields {
   <T> @Nullable T map(String key, Function<Value, @Nullable T> conversion) {
     Value value = get(key);
     return value == null ? null : conversion.apply(value);
+  }
+
+  /** Converts the value under {@code key}, or returns a default if it is absent or invalid. */
+  <T> T map(String key, Function<Value, @Nullable T> conversion, T otherwise) {
+    return Objects.requireNonNullElse(map(key, conversion), otherwise);
+  }
+
+  String text(String key, String otherwise) {
+    return map(key, Value::text, otherwise);
+  }
+
+  /** Records the error that a key contradicts the rest of this section. */
+  void contradicts(String key, String message) {
+    at(key).fault(Code.CONTRADICTION, "", message);
   }
 
   /**
@@ -242,23 +296,19 @@ final class ComposeFields {
   }
 
   List<Value> list(String key) {
-    Value value = get(key);
-    return value == null ? List.of() : value.list();
+    return map(key, Value::list, List.of());
   }
 
   List<String> texts(String key) {
-    Value value = get(key);
-    return value == null ? List.of() : value.texts();
+    return map(key, Value::texts, List.of());
   }
 
   List<String> textsOrOne(String key) {
-    Value value = get(key);
-    return value == null ? List.of() : value.textsOrOne();
+    return map(key, Value::textsOrOne, List.of());
   }
 
   Map<String, String> textMap(String key) {
-    Value value = get(key);
-    return value == null ? Map.of() : value.textMap();
+    return map(key, Value::textMap, Map.of());
   }
 
   /**
@@ -266,7 +316,6 @@ final class ComposeFields {
    * an empty map if the key is absent.
    */
   Map<String, Value> mapping(String key) {
-    Value value = get(key);
-    return value == null ? Map.of() : value.mapping();
+    return map(key, Value::mapping, Map.of());
   }
 }

@@ -1,7 +1,6 @@
 package io.swarm4j.compose;
 
 import io.swarm4j.Program;
-import io.swarm4j.internal.DockerReading;
 import io.swarm4j.model.Fault.Code;
 import io.swarm4j.text.internal.TextFile;
 import java.nio.file.Path;
@@ -14,7 +13,6 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads compose files of version 3 into a {@link Stack} that can be deployed to a swarm.
@@ -26,14 +24,15 @@ import org.jspecify.annotations.Nullable;
  * swarm.stacks().deploy(stack);
  * }</pre>
  *
- * <p>With few exceptions, the reader accepts the files that {@code docker stack deploy} accepts.
- * Keys that have no use in a swarm are dropped with a warning, or are errors if {@link
- * ComposeOptions#strict} is set. The reader continues after an error, so that one {@link
- * ComposeException} reports all errors of a file, each with its line, column and remedy.
+ * <p>With few exceptions, the reader accepts the files that {@code docker stack deploy} accepts. A
+ * key that this command ignores is dropped with a warning, and an unknown key is an error. {@link
+ * ComposeOptions.Builder#strict} changes that. The reader continues after an error, so that one
+ * {@link ComposeException} reports all errors of a file, each with its line, column and remedy.
  *
  * <p>Reading a file does not contact or change a swarm, so errors that depend on the swarm, such as
- * a missing external secret, are found only at deployment. This class has no state. Its methods are
- * thread-safe and read files on the calling thread. See {@code docs/compose.md} in the manual.
+ * a missing external secret or a key that its containers would lose, are found only at deployment.
+ * This class has no state. Its methods are thread-safe and read files on the calling thread. See
+ * {@code docs/compose.md} in the manual.
  */
 public final class ComposeFile {
   private static final String DOT_ENV = ".env";
@@ -66,7 +65,7 @@ public final class ComposeFile {
    * @since 0.2.0
    */
   public static Stack read(List<Path> files, ComposeOptions options) {
-    return stack(load(files, options));
+    return load(files, options).read(StackReader::read);
   }
 
   /**
@@ -81,7 +80,7 @@ public final class ComposeFile {
    * @since 0.3.0
    */
   public static Map<String, Program> programs(List<Path> files, ComposeOptions options) {
-    return load(files, options).pass(null).read(ProgramReader::read);
+    return load(files, options).read(ProgramReader::read);
   }
 
   private static Source load(List<Path> files, ComposeOptions options) {
@@ -122,46 +121,8 @@ public final class ComposeFile {
       throw refuse(name, "the compose file is larger than " + Limits.FILE_BYTES + " bytes");
     }
     Path directory = options.directory().orElse(Path.of(""));
-    return stack(
-        new Source(Map.of(name, text), options, directory, options.directory().isPresent()));
-  }
-
-  /** Reads a stack, and adds what the files mean on a swarm with {@code docker()}. */
-  private static Stack stack(Source source) {
-    Pass pass = source.pass(null);
-    try {
-      Stack stack = pass.read(StackReader::read);
-      return forDocker(source, pass).attachTo(stack);
-    } catch (ComposeException refused) {
-      Stack rest = refused.rest().orElseThrow(() -> refused);
-      throw new ComposeException(
-          refused.composeFaults(),
-          forDocker(source, pass).attachTo(rest),
-          refused.refusedServices());
-    }
-  }
-
-  private static DockerReading forDocker(Source source, Pass first) {
-    ComposeOptions options = source.options();
-    if (options.containers() || !first.reading().isProject()) {
-      boolean isUndecided = !options.containers() && !options.hasMeaning();
-      return DockerReading.without(
-          List.of(), isUndecided ? ProjectDetection.composeKey(first.whole()) : "");
-    }
-    DockerTranslation translation = new DockerTranslation();
-    try {
-      return translation.complete(source.pass(translation).read(StackReader::read));
-    } catch (ComposeException refused) {
-      return DockerReading.without(refused.composeFaults(), "");
-    }
-  }
-
-  /** The merged files of one pass, in the form of a stack file. */
-  private record Pass(Yaml whole, ReadContext reading) {
-
-    <T> T read(BiFunction<Yaml, ReadContext, T> content) {
-      return content.apply(whole, reading);
-    }
+    return new Source(Map.of(name, text), options, directory, options.directory().isPresent())
+        .read(StackReader::read);
   }
 
   /**
@@ -172,31 +133,28 @@ public final class ComposeFile {
   private record Source(
       Map<String, String> texts, ComposeOptions options, Path directory, boolean readsDotEnv) {
 
-    Pass pass(@Nullable DockerTranslation docker) {
-      List<Warning> warnings = new ArrayList<>();
+    /** Merges the files, and passes them to a reader in the form of a stack file. */
+    <T> T read(BiFunction<Yaml, ReadContext, T> reader) {
       Files files = new Files(options.selfContained() ? null : directory);
       boolean readsFolder = readsDotEnv && !options.selfContained();
+      List<Warning> warnings = new ArrayList<>();
       Map<String, String> variables = readsFolder ? dotEnv(files, options, warnings) : Map.of();
       ReadContext reading = new ReadContext(options, files, variables, List.copyOf(texts.keySet()));
-      Optional.ofNullable(docker).ifPresent(reading::readFor);
       warnings.forEach(reading::warn);
       List<Yaml> documents = new ArrayList<>();
       texts.forEach((name, text) -> documents.add(YamlReader.read(name, text, reading::fault)));
-      if (reading.readsBuilds()) {
-        documents.replaceAll(ContainerTranslation::withLongBuilds);
-      }
       Yaml whole = merged(documents, reading);
       Map.Entry<String, String> first = texts.entrySet().iterator().next();
-      if (!reading.readsBuilds()
+      if (!options.containers()
           && !ProjectDetection.isProject(
               options.meaning(), first.getKey(), first.getValue(), whole)) {
-        return new Pass(ServiceSelection.apply(whole, reading), reading);
+        return reader.apply(ServiceSelection.apply(whole, reading), reading);
       }
       reading.readAsProject(Tree.text(whole, "name"));
       if (readsFolder) {
         warnOfUnusedOverride(texts.keySet(), whole, reading);
       }
-      return new Pass(ProjectTranslation.toStack(merged(documents, reading), reading), reading);
+      return reader.apply(ProjectTranslation.toStack(merged(documents, reading), reading), reading);
     }
   }
 
@@ -225,10 +183,10 @@ public final class ComposeFile {
     }
     for (String suffix : List.of(".override.yml", ".override.yaml")) {
       String override = name.group(1) + suffix;
-      if (java.nio.file.Files.isRegularFile(reading.files().resolve(override, Map.of()))) {
+      if (java.nio.file.Files.isRegularFile(reading.files().resolve(null, override, Map.of()))) {
         reading.warn(
             root.mark(),
-            "",
+            "services",
             override
                 + " is not read, as with docker compose -f; to apply it, pass it as a second file");
       }
@@ -237,16 +195,12 @@ public final class ComposeFile {
 
   private static Map<String, String> dotEnv(
       Files files, ComposeOptions options, List<Warning> warnings) {
-    Path path = files.resolve(DOT_ENV, Map.of());
+    Path path = files.resolve(null, DOT_ENV, Map.of());
     if (!java.nio.file.Files.isRegularFile(path)) {
       return Map.of();
     }
     try {
-      return DotEnv.read(
-          files.text(path),
-          options.environment(),
-          (line, message) ->
-              warnings.add(new Warning(new Mark(path.toString(), line, 1), "", message)));
+      return DotEnv.read(files.text(path), options.environment(), path, warnings::add);
     } catch (IllegalArgumentException refused) {
       throw refuse(path.toString(), "the file .env: " + refused.getMessage());
     }

@@ -28,7 +28,7 @@ public final class ComposeOptions {
   private final String stackName;
   private final Map<String, String> environment;
   private final @Nullable Path directory;
-  private final boolean strict;
+  private final @Nullable Boolean strict;
   private final boolean selfContained;
   private final boolean containers;
   private final @Nullable Meaning meaning;
@@ -113,20 +113,24 @@ public final class ComposeOptions {
   }
 
   /**
-   * Returns whether unknown and unsupported keys are errors instead of warnings.
+   * Returns whether each setting that would be dropped is an error. See {@link Builder#strict}.
    *
    * @since 0.2.0
    */
   public boolean strict() {
+    return Boolean.TRUE.equals(strict);
+  }
+
+  @Nullable Boolean strictness() {
     return strict;
   }
 
   /**
-   * Returns whether unknown and unsupported keys are dropped with a warning. This is the opposite
-   * of {@link #strict}.
+   * Returns whether some settings are dropped with a warning. This is the opposite of {@link
+   * #strict}.
    */
   public boolean lenient() {
-    return !strict;
+    return !strict();
   }
 
   /**
@@ -157,7 +161,7 @@ public final class ComposeOptions {
    * Returns whether the file is read for a swarm that runs it as containers. See {@link
    * Builder#containers}.
    *
-   * @return true if keys such as {@code build} take effect
+   * @return true if the services follow the rules for the containers of a test
    * @since 0.6.0
    */
   public boolean containers() {
@@ -197,7 +201,8 @@ public final class ComposeOptions {
    * @since 0.3.0
    */
   public Builder toBuilder() {
-    Builder builder = new Builder(stackName).environment(environment).strict(strict);
+    Builder builder = new Builder(stackName).environment(environment);
+    builder.strict = strict;
     builder.directory = directory;
     builder.services(services).excludedServices(excludedServices).containers(containers);
     builder.meaning = meaning;
@@ -209,7 +214,7 @@ public final class ComposeOptions {
     private final String stackName;
     private Map<String, String> environment = Map.of();
     private @Nullable Path directory;
-    private boolean strict;
+    private @Nullable Boolean strict;
     private boolean selfContained;
     private boolean containers;
     private @Nullable Meaning meaning;
@@ -240,9 +245,12 @@ public final class ComposeOptions {
     }
 
     /**
-     * Sets whether settings that would be dropped with a warning, such as unknown and unsupported
-     * keys, are errors instead. This is useful for checking stack files in tests. The default is
-     * false.
+     * Sets what happens to a setting that cannot take effect. With true, each such setting is an
+     * error, which is useful for checking files in tests. With false, unknown and unsupported keys
+     * are dropped with a warning.
+     *
+     * <p>By default, a setting is dropped only if the tool of the file's {@linkplain #meaning
+     * meaning} ignores it too.
      *
      * @since 0.2.0
      */
@@ -282,8 +290,8 @@ public final class ComposeOptions {
     /**
      * Sets whether the file is read for a swarm that runs it with {@link
      * io.swarm4j.Swarm.Builder#containers}. The file then has Compose's meaning, whatever {@link
-     * #meaning} says, and keys such as {@code build} and {@code network_mode} take effect. The
-     * default is false.
+     * #meaning} says, and its services follow the rules for the containers of a test. The default
+     * is false.
      *
      * @param enabled whether the services will run as containers of one engine
      * @return this builder
@@ -332,11 +340,11 @@ public final class ComposeOptions {
       return this;
     }
 
-    /**
-     * Has no effect. Unknown and unsupported keys are always warnings, unless {@link #strict} is
-     * set.
-     */
+    /** With true, acts as {@code strict(false)}, unless {@link #strict} is set. */
     public Builder lenient(boolean dropUnsupported) {
+      if (dropUnsupported && strict == null) {
+        strict = false;
+      }
       return this;
     }
 

@@ -11,6 +11,7 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Privileges;
 import io.swarm4j.model.SecretReference;
+import io.swarm4j.model.Template;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * and {@code environment}.
  */
 final class ContainerReader {
-  static final Vocabulary ULIMIT = Vocabulary.of("soft", "hard");
+  static final Vocabulary ULIMIT = Vocabulary.of("soft hard");
 
   /**
    * A special address in {@code extra_hosts} that the runtime replaces with the address of the
@@ -52,7 +53,7 @@ final class ContainerReader {
             .image(image(service))
             .command(words(service, "entrypoint"))
             .args(words(service, "command"))
-            .env(reading.options().containers() ? literal(variables.values()) : variables.values())
+            .env(reading.isProject() ? literal(variables.values(), reading) : variables.values())
             .hiddenEnv(List.copyOf(variables.hidden()))
             .labels(Definition.labels(service))
             .groups(service.texts("group_add"))
@@ -82,22 +83,26 @@ final class ContainerReader {
     dns(service).ifPresent(builder::dns);
     Origins origins =
         Origins.at(service.section())
-            .put("image", service, "image")
             .put("env", service, "environment")
-            .put("stopSignal", service, "stop_signal")
-            .put("stopGracePeriod", service, "stop_grace_period")
             .putAll("mounts", Placed.places(mounted))
             .putAll("secrets", Placed.places(secrets))
             .putAll("configs", Placed.places(configs))
             .putAll("ulimits", Placed.places(ulimits));
     List<HostAddress> hosts = hosts(service);
-    return reading.build(origins, () -> builder.build().withHostAddresses(hosts));
+    return origins.build(() -> builder.build().withHostAddresses(hosts));
   }
 
-  /** Escapes the braces that would begin a template of the swarm, which Compose does not have. */
-  private static Map<String, String> literal(Map<String, String> variables) {
+  /**
+   * Escapes the braces in variables, because Compose has no templates. Outside of tests, a valid
+   * template of the swarm is left as it is.
+   */
+  private static Map<String, String> literal(Map<String, String> variables, ReadContext reading) {
     Map<String, String> escaped = new LinkedHashMap<>(variables);
-    escaped.replaceAll((name, value) -> value.replace("{{", "{{\"{{\"}}"));
+    escaped.replaceAll((name, value) ->
+        !value.contains("{{")
+                || (!reading.options().containers() && Template.of(value).faults(name).isEmpty())
+            ? value
+            : value.replace("{{", "{{\"{{\"}}"));
     return escaped;
   }
 
@@ -110,15 +115,16 @@ final class ContainerReader {
    * placeholder, because a {@link ContainerSpec} cannot be built without an image.
    */
   private static String image(ComposeFields service) {
-    boolean extending =
-        service.section().node() instanceof Yaml.Mapping keys
-            && keys.entries().containsKey("extends");
+    boolean extending = Tree.get(service.section().node(), "extends") != null;
     String image =
         service.required(
             "image",
             extending
-                ? ServiceKeys.NO_EXTENDS
-                : "write a reference such as nginx:1.27; images are not built from sources");
+                ? ServiceKeys.NO_EXTENDS + ServiceKeys.OR_COMPOSE
+                : "write a reference such as nginx:1.27"
+                    + (Tree.get(service.section().node(), "build") == null
+                        ? ""
+                        : ServiceKeys.OR_COMPOSE + " to build the image"));
     return image == null ? "missing" : image;
   }
 
@@ -130,6 +136,18 @@ final class ContainerReader {
     if (!value.isScalar()) {
       return value.texts();
     }
+    // Each word will be an object, so the spaces are counted before the text is split.
+    value
+        .reading()
+        .countGenerated(
+            value,
+            value
+                    .reading()
+                    .interpolateQuietly(value.node())
+                    .chars()
+                    .filter(Character::isWhitespace)
+                    .count()
+                * Limits.PER_OBJECT);
     List<String> words = value.parse(Words::split);
     return words == null ? List.of() : words;
   }
@@ -154,7 +172,7 @@ final class ContainerReader {
       }
       int end = text.indexOf('=') > 0 ? text.indexOf('=') : text.indexOf(':');
       if (end <= 0) {
-        item.drop(
+        item.rejectInProject(
             Code.INVALID,
             text,
             "'"
@@ -176,7 +194,7 @@ final class ContainerReader {
     if (bare.equals(HOST_GATEWAY) || NetworkReader.isIp(bare)) {
       hosts.add(new HostAddress(name, bare));
     } else {
-      at.drop(
+      at.rejectInProject(
           Code.INVALID,
           address,
           "'"
@@ -194,7 +212,7 @@ final class ContainerReader {
         if (server != null && NetworkReader.isIp(server)) {
           servers.add(Ip.parse(server).toString());
         } else if (server != null) {
-          item.drop(
+          item.rejectInProject(
               Code.INVALID,
               server,
               "'"
@@ -223,8 +241,7 @@ final class ContainerReader {
           Long soft = both == null ? value.integer() : both.map("soft", Value::integer);
           Long hard = both == null ? soft : both.map("hard", Value::integer);
           if (soft != null && hard != null) {
-            Ulimit ulimit =
-                value.reading().build(Origins.at(value), () -> new Ulimit(name, soft, hard));
+            Ulimit ulimit = value.build(() -> new Ulimit(name, soft, hard));
             if (ulimit != null) {
               ulimits.add(new Placed<>(ulimit, value));
             }

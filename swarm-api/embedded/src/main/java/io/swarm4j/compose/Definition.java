@@ -36,7 +36,7 @@ record Definition<T>(String name, boolean external, Mark mark, @Nullable T spec)
     Value marked = fields.get("external");
     if (marked != null && marked.isMapping()) {
       external = true;
-      String old = ComposeFields.of(marked, Vocabulary.of("name")).text("name");
+      String old = ComposeFields.of(marked, Vocabulary.of("name").open()).text("name");
       if (old != null) {
         marked.warn("'external: {name: ...}' is an old form; write 'external: true' and 'name'");
         name = name == null ? old : name;

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,30 +27,17 @@ import org.jspecify.annotations.Nullable;
 final class DeployReader {
   static final Vocabulary PREFERENCE = Vocabulary.of("spread");
   static final Vocabulary PLACEMENT =
-      Vocabulary.of("constraints", "preferences", "max_replicas_per_node");
-  static final Vocabulary RESTART = Vocabulary.of("condition", "delay", "max_attempts", "window");
+      Vocabulary.of("constraints preferences max_replicas_per_node");
+  static final Vocabulary RESTART = Vocabulary.of("condition delay max_attempts window");
   static final Vocabulary UPDATE =
       Vocabulary.of(
-          "parallelism",
-          "delay",
-          "failure_action",
-          "monitor",
-          "max_failure_ratio",
-          "order",
+          "parallelism delay failure_action monitor max_failure_ratio order",
           ExtensionReader.PROGRESS_DEADLINE,
           ExtensionReader.WHILE_PAUSED,
           ExtensionReader.HOLD);
   static final Vocabulary KEYS =
       Vocabulary.of(
-              "mode",
-              "replicas",
-              "endpoint_mode",
-              "labels",
-              "placement",
-              "resources",
-              "restart_policy",
-              "update_config",
-              "rollback_config",
+              "mode replicas endpoint_mode labels placement resources restart_policy update_config rollback_config",
               ExtensionReader.ON_DISCONNECT,
               ExtensionReader.JOB,
               ExtensionReader.SWARM4J)
@@ -59,45 +45,29 @@ final class DeployReader {
           .section("resources", ResourceReader.KEYS)
           .section("restart_policy", RESTART)
           .section("update_config", UPDATE);
-  private static final Map<String, EndpointMode> ENDPOINT_MODES =
-      Map.of("vip", EndpointMode.VIP, "dnsrr", EndpointMode.DNSRR);
+  private static final Map<String, EndpointMode> ENDPOINT_MODES = Value.words(EndpointMode.class);
   private static final Map<String, RestartCondition> CONDITIONS =
-      Map.of(
-          "none", RestartCondition.NONE,
-          "on-failure", RestartCondition.ON_FAILURE,
-          "any", RestartCondition.ANY);
+      Value.words(RestartCondition.class);
   private static final Map<String, RestartCondition> RESTART_KEY_CONDITIONS =
       Map.of(
           "no", RestartCondition.NONE,
           "always", RestartCondition.ANY,
           "unless-stopped", RestartCondition.ANY);
-  private static final Map<String, FailureAction> UPDATE_ACTIONS =
-      Map.of(
-          "pause", FailureAction.PAUSE,
-          "continue", FailureAction.CONTINUE,
-          "rollback", FailureAction.ROLLBACK);
-  private static final Map<String, UpdateOrder> ORDERS =
-      Map.of("stop-first", UpdateOrder.STOP_FIRST, "start-first", UpdateOrder.START_FIRST);
+  private static final Map<String, FailureAction> UPDATE_ACTIONS = Value.words(FailureAction.class);
+  private static final Map<String, UpdateOrder> ORDERS = Value.words(UpdateOrder.class);
   private static final String RATIO = "[0-9]{0,9}\\.?[0-9]{1,9}([eE]-?[0-9]{1,2})?";
 
   private DeployReader() {}
 
   static ServiceMode mode(ComposeFields deploy) {
     String mode =
-        Optional.ofNullable(
-                deploy.<String>map(
-                    "mode",
-                    value ->
-                        value.oneOfIfAny(
-                            Map.of(
-                                "replicated", "replicated",
-                                "global", "global",
-                                "replicated-job", "replicated-job",
-                                "global-job", "global-job"))))
-            .orElse("replicated");
-    int replicas =
-        Optional.ofNullable(deploy.map("replicas", value -> value.count(Integer.MAX_VALUE)))
-            .orElse(1);
+        deploy.map(
+            "mode",
+            value ->
+                value.oneOfIfAny(
+                    Value.words("replicated", "global", "replicated-job", "global-job")),
+            "replicated");
+    int replicas = deploy.map("replicas", Value::count, 1);
     boolean global = mode.startsWith("global");
     if (global && deploy.has("replicas")) {
       deploy
@@ -116,19 +86,12 @@ final class DeployReader {
       return new ServiceMode.Replicated(replicas);
     }
     ServiceMode job =
-        deploy
-            .section()
-            .reading()
-            .build(
-                Origins.at(deploy.at("replicas")),
-                () -> new ServiceMode.ReplicatedJob(replicas, replicas));
+        deploy.at("replicas").build(() -> new ServiceMode.ReplicatedJob(replicas, replicas));
     return job == null ? new ServiceMode.ReplicatedJob(1, 1) : job;
   }
 
   static EndpointMode endpointMode(ComposeFields deploy) {
-    return Optional.ofNullable(
-            deploy.<EndpointMode>map("endpoint_mode", value -> value.oneOfIfAny(ENDPOINT_MODES)))
-        .orElse(EndpointMode.VIP);
+    return deploy.map("endpoint_mode", value -> value.oneOfIfAny(ENDPOINT_MODES), EndpointMode.VIP);
   }
 
   static Placement placement(ComposeFields deploy) {
@@ -138,10 +101,7 @@ final class DeployReader {
     ComposeFields placement = deploy.child("placement", PLACEMENT);
     List<Constraint> constraints = new ArrayList<>();
     for (Value item : placement.list("constraints")) {
-      String text = item.text();
-      if (text != null) {
-        add(constraints, item.reading().build(Origins.at(item), () -> Constraint.parse(text)));
-      }
+      add(constraints, item.build(Constraint::parse));
     }
     List<SpreadPreference> preferences = new ArrayList<>();
     for (Value item : placement.list("preferences")) {
@@ -149,25 +109,20 @@ final class DeployReader {
       String spread = preference.required("spread", "write one such as node.labels.zone");
       if (spread != null) {
         Value at = preference.at("spread");
-        SpreadPreference wanted =
-            item.reading().build(Origins.at(at), () -> new SpreadPreference(spread));
+        SpreadPreference wanted = at.build(() -> new SpreadPreference(spread));
         if (wanted != null && !wanted.hasEffect()) {
           at.drop(
               Code.INVALID,
               spread,
               "'"
                   + Value.shorten(spread)
-                  + "' has no effect, since tasks are spread over nodes anyway; write"
-                  + " node.labels.<key> or engine.labels.<key>");
+                  + "' has no effect, since tasks are spread over nodes anyway; write node.labels.<key> or engine.labels.<key>");
         } else {
           add(preferences, wanted);
         }
       }
     }
-    int most =
-        Optional.ofNullable(
-                placement.map("max_replicas_per_node", value -> value.count(Integer.MAX_VALUE)))
-            .orElse(0);
+    int most = placement.map("max_replicas_per_node", Value::count, 0);
     return new Placement(constraints, preferences, most, List.of());
   }
 
@@ -182,9 +137,9 @@ final class DeployReader {
     RestartPolicyBuilder builder = RestartPolicy.builder();
     fields.ifPresent("condition", DeployReader::condition, builder::condition);
     fields.ifPresent("delay", Value::duration, builder::delay);
-    fields.ifPresent("max_attempts", value -> value.count(Integer.MAX_VALUE), builder::maxAttempts);
+    fields.ifPresent("max_attempts", Value::count, builder::maxAttempts);
     fields.ifPresent("window", Value::duration, builder::window);
-    return section.reading().build(Origins.at(section), builder::build);
+    return section.build(builder::build);
   }
 
   /**
@@ -233,7 +188,7 @@ final class DeployReader {
       Value section, Function<Value, @Nullable FailureAction> action) {
     ComposeFields fields = ComposeFields.of(section, UPDATE);
     UpdatePolicyBuilder builder = UpdatePolicy.builder();
-    fields.ifPresent("parallelism", value -> value.count(Integer.MAX_VALUE), builder::parallelism);
+    fields.ifPresent("parallelism", Value::count, builder::parallelism);
     fields.ifPresent("delay", Value::duration, builder::delay);
     fields.ifPresent("failure_action", action, builder::failureAction);
     fields.ifPresent("monitor", DeployReader::monitor, builder::monitor);
@@ -244,8 +199,8 @@ final class DeployReader {
     fields.ifPresent(
         ExtensionReader.WHILE_PAUSED, ExtensionReader::whilePaused, builder::whilePaused);
     ExtensionReader.hold(fields, builder);
-    Origins origins = Origins.at(section).put("maxFailureRatio", fields, "max_failure_ratio");
-    return section.reading().build(origins, builder::build);
+
+    return section.build(builder::build);
   }
 
   /**

@@ -1,9 +1,10 @@
 package io.swarm4j.compose;
 
 import io.swarm4j.text.internal.TextFile;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,7 +34,12 @@ final class DotEnv {
 
   private final String text;
   private final Map<String, String> environment;
-  private final BiConsumer<Integer, String> warnings;
+  private final Path path;
+  private final Consumer<Warning> warnings;
+
+  /** The name of the variable that is being read. */
+  private String variable = "";
+
   private final Map<String, String> variables = new LinkedHashMap<>();
   private int at;
   private int counted;
@@ -41,9 +47,10 @@ final class DotEnv {
   private long produced;
 
   private DotEnv(
-      String text, Map<String, String> environment, BiConsumer<Integer, String> warnings) {
+      String text, Map<String, String> environment, Path path, Consumer<Warning> warnings) {
     this.text = text;
     this.environment = environment;
+    this.path = path;
     this.warnings = warnings;
   }
 
@@ -53,12 +60,12 @@ final class DotEnv {
    *
    * @param environment the variables for expanding values; they take precedence over variables from
    *     earlier lines
-   * @param warnings receives the line number and the message of each warning
+   * @param path the file that the warnings name
    * @throws IllegalArgumentException if a line is malformed; the message contains the line number
    */
   static Map<String, String> read(
-      String text, Map<String, String> environment, BiConsumer<Integer, String> warnings) {
-    DotEnv file = new DotEnv(text.replaceAll("\r\n?", "\n"), environment, warnings);
+      String text, Map<String, String> environment, Path path, Consumer<Warning> warnings) {
+    DotEnv file = new DotEnv(text.replaceAll("\r\n?", "\n"), environment, path, warnings);
     while (file.skipToStatement()) {
       file.statement();
     }
@@ -93,6 +100,7 @@ final class DotEnv {
       throw new IllegalArgumentException(
           "line " + line + " is not NAME=value: the name is empty or contains spaces");
     }
+    variable = name;
     String value = separator < 0 ? environment.get(name) : value(line);
     if (value != null) {
       produced += value.length();
@@ -129,17 +137,15 @@ final class DotEnv {
     String value = text.substring(at, lineEnd());
     at += value.length();
     if (afterBlank && (value.equals("#") || value.startsWith("# "))) {
-      warnings.accept(
+      warn(
           line,
-          "the value is read as empty, but docker compose would use the comment as the value; write"
-              + " \"\" before the comment");
+          "the value is read as empty, but docker compose would use the comment as the value; write \"\" before the comment");
       return "";
     }
     if (value.startsWith("#")) {
-      warnings.accept(
+      warn(
           line,
-          "the value begins with # and is not read as a comment; put the"
-              + " value in quotes, or write \"\" before the comment");
+          "the value begins with # and is not read as a comment; put the value in quotes, or write \"\" before the comment");
     }
     int comment = value.indexOf(" #");
     String written = TextFile.strip(comment < 0 ? value : value.substring(0, comment));
@@ -158,11 +164,10 @@ final class DotEnv {
       // reads \' as an escaped quote and continues, although the author may mean a backslash.
       // The value continues as in Docker Compose, unless that would cause a syntax error.
       end = end < text.length() && endsTheLine(end) ? end : first;
-      warnings.accept(
+      warn(
           line,
           (end == first
-                  ? "the value ends with a backslash, but docker compose reads \\' as a quote"
-                      + " inside the value"
+                  ? "the value ends with a backslash, but docker compose reads \\' as a quote inside the value"
                   : "\\' is read as a quote inside the value, not as the end of the value")
               + "; use double quotes, and write \\\\ for each backslash");
     }
@@ -222,10 +227,9 @@ final class DotEnv {
       }
     }
     if (hasRareEscape) {
-      warnings.accept(
+      warn(
           line,
-          "the value has one of the escapes \\a, \\b, \\f, \\v and \\0NNN, which each stand for"
-              + " one character; if a backslash is meant, as in a path, write \\\\");
+          "the value has one of the escapes \\a, \\b, \\f, \\v and \\0NNN, which each stand for one character; if a backslash is meant, as in a path, write \\\\");
     }
     return value.toString();
   }
@@ -239,12 +243,11 @@ final class DotEnv {
           value,
           name -> environment.containsKey(name) ? environment.get(name) : variables.get(name),
           unset ->
-              warnings.accept(
+              warn(
                   line,
                   "variable "
                       + unset
-                      + " is not set; if you mean a literal dollar sign, put the value in"
-                      + " single quotes"));
+                      + " is not set; if you mean a literal dollar sign, put the value in single quotes"));
     } catch (IllegalArgumentException malformed) {
       throw at(line, malformed);
     }
@@ -264,5 +267,9 @@ final class DotEnv {
       lines += text.charAt(counted) == '\n' ? 1 : 0;
     }
     return lines;
+  }
+
+  private void warn(int line, String message) {
+    warnings.accept(new Warning(new Mark(path.toString(), line, 1), variable, message));
   }
 }

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ final class EnvironmentReader {
 
   static final List<String> KEYS = List.of("environment", FILES, EARLIER_FILES);
 
-  private static final Vocabulary LONG_FILE = Vocabulary.of("path", "required", "format");
+  private static final Vocabulary LONG_FILE = Vocabulary.of("path required format");
 
   private EnvironmentReader() {}
 
@@ -66,9 +67,15 @@ final class EnvironmentReader {
         Map<String, String> lines =
             file.reading().isProject()
                 ? readComposeEnvFile(file, variables.values())
-                : file.parse(text -> lines(file.reading(), text));
+                : file.parse(text -> lines(file, text));
         if (lines != null) {
-          file.reading().countGenerated(file, lines.size() * Limits.PER_OBJECT);
+          file.reading()
+              .countGenerated(
+                  file,
+                  lines.entrySet().stream()
+                      .mapToLong(line ->
+                          Limits.PER_OBJECT + line.getKey().length() + line.getValue().length())
+                      .sum());
           lines.forEach(variables::set);
         }
       }
@@ -98,22 +105,34 @@ final class EnvironmentReader {
     known.putAll(reading.variables(item.mark()));
     return (item.isMapping() ? fields.at("path") : item)
         .parse(file -> {
-          Path path = reading.files().resolve(file, reading.variables());
+          Path path = item.resolve(file);
           if (optional && !java.nio.file.Files.exists(path)) {
             return Map.of();
           }
           return raw
-              ? lines(reading, file)
-              : DotEnv.read(
-                  reading.files().text(path),
-                  known,
-                  (line, message) -> reading.warn(new Mark(path.toString(), line, 1), "", message));
+              ? lines(item, file)
+              : DotEnv.read(reading.files().text(path), known, path, reading::warn);
         });
   }
 
-  private static Map<String, String> lines(ReadContext reading, String file) {
-    Path path = reading.files().resolve(file, reading.variables());
-    return EnvFile.read(reading.files().text(path), reading.variables());
+  private static Map<String, String> lines(Value at, String file) {
+    return EnvFile.read(at.reading().files().text(at.resolve(file)), at.reading().variables());
+  }
+
+  /**
+   * Reads the variables of a hook or a build. One without a value is taken from the environment.
+   */
+  static Map<String, String> withValues(ComposeFields fields, String key) {
+    Map<String, String> values = new TreeMap<>();
+    for (Value.Pair pair : fields.has(key) ? fields.at(key).pairs() : List.<Value.Pair>of()) {
+      values.compute(
+          pair.name(),
+          (name, _) ->
+              pair.text() != null
+                  ? pair.text()
+                  : pair.at().reading().variables(pair.at().mark()).get(name));
+    }
+    return values;
   }
 
   /**
@@ -123,7 +142,7 @@ final class EnvironmentReader {
    */
   private static void put(Variables variables, Value.Pair pair) {
     if (pair.name().isEmpty()) {
-      pair.at().drop(Code.INVALID, "", "the variable has no name; write NAME=value");
+      pair.at().rejectInProject(Code.INVALID, "", "the variable has no name; write NAME=value");
       return;
     }
     if (pair.name().chars().anyMatch(Character::isWhitespace)) {
@@ -131,8 +150,7 @@ final class EnvironmentReader {
           .warn(
               "'"
                   + Value.shorten(pair.name())
-                  + "' is used as the name of the variable, including the spaces; write"
-                  + " NAME=value");
+                  + "' is used as the name of the variable, including the spaces; write NAME=value");
     }
     String outside = pair.at().reading().variables(pair.at().mark()).get(pair.name());
     String value = pair.text() == null ? outside : pair.text();
@@ -141,8 +159,7 @@ final class EnvironmentReader {
           .warn(
               "variable "
                   + Value.shorten(pair.name())
-                  + " is empty here, though the environment has a value; to use that value, write"
-                  + " only the name");
+                  + " is empty here, though the environment has a value; to use that value, write only the name");
     }
     if (value == null) {
       variables.hide(pair.name());

@@ -3,7 +3,6 @@ package io.swarm4j.compose;
 import io.swarm4j.model.ChangePolicy;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.DisconnectPolicy.Survivor;
-import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobPolicyBuilder;
 import io.swarm4j.model.JobSchedule;
@@ -15,7 +14,6 @@ import io.swarm4j.model.internal.ReleaseLabels;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,47 +55,22 @@ final class ExtensionReader {
   static final String SWARM4J = "x-swarm4j";
 
   static final Vocabulary HOLD_KEYS =
-      Vocabulary.of("before", "canaries", "canary_share", "promote_after", "approval");
-  static final Vocabulary DISCONNECT = Vocabulary.of("policy", "after", "on_return");
+      Vocabulary.of("before canaries canary_share promote_after approval").extension();
+  static final Vocabulary DISCONNECT = Vocabulary.of("policy after on_return").extension();
   static final Vocabulary JOB_KEYS =
       Vocabulary.of(
-          "schedule",
-          "time_zone",
-          "missed_runs",
-          "concurrency",
-          "on_request",
-          "deadline",
-          "parameters",
-          "required",
-          "keep_runs",
-          "concurrent_runs");
-  private static final Map<String, ChangePolicy> CHANGES =
-      Map.of(
-          "none", ChangePolicy.NONE,
-          "restart", ChangePolicy.RESTART,
-          "signal", ChangePolicy.SIGNAL,
-          "hot", ChangePolicy.HOT);
-  private static final Map<String, WhilePaused> PAUSED =
-      Map.of("refill", WhilePaused.REFILL, "hold", WhilePaused.HOLD);
-  private static final Map<String, MissedRuns> MISSED =
-      Map.of(
-          "skip", MissedRuns.SKIP,
-          "run-once", MissedRuns.RUN_ONCE,
-          "run-all", MissedRuns.RUN_ALL);
-  private static final Map<String, Concurrency> CONCURRENCY =
-      Map.of(
-          "forbid", Concurrency.FORBID,
-          "replace", Concurrency.REPLACE,
-          "allow", Concurrency.ALLOW,
-          "queue", Concurrency.QUEUE);
-  private static final Map<String, Survivor> SURVIVORS =
-      Map.of("replacement", Survivor.REPLACEMENT, "original", Survivor.ORIGINAL);
+              "schedule time_zone missed_runs concurrency on_request deadline parameters required keep_runs concurrent_runs")
+          .extension();
+  private static final Map<String, ChangePolicy> CHANGES = Value.words(ChangePolicy.class);
+  private static final Map<String, WhilePaused> PAUSED = Value.words(WhilePaused.class);
+  private static final Map<String, MissedRuns> MISSED = Value.words(MissedRuns.class);
+  private static final Map<String, Concurrency> CONCURRENCY = Value.words(Concurrency.class);
+  private static final Map<String, Survivor> SURVIVORS = Value.words(Survivor.class);
 
   private ExtensionReader() {}
 
   static ChangePolicy onChange(ComposeFields grant) {
-    return Optional.ofNullable(grant.<ChangePolicy>map(ON_CHANGE, value -> value.oneOf(CHANGES)))
-        .orElse(ChangePolicy.NONE);
+    return grant.map(ON_CHANGE, value -> value.oneOf(CHANGES), ChangePolicy.NONE);
   }
 
   static @Nullable WhilePaused whilePaused(Value value) {
@@ -121,12 +94,7 @@ final class ExtensionReader {
   static @Nullable DisconnectPolicy disconnect(Value section) {
     ComposeFields fields = ComposeFields.of(section, DISCONNECT);
     String policy =
-        fields.map(
-            "policy",
-            value ->
-                value.oneOf(
-                    Map.of(
-                        "keep", "keep", "replace", "replace", "stop", "stop", "fence", "fence")));
+        fields.map("policy", value -> value.oneOf(Value.words("keep", "replace", "stop", "fence")));
     Duration after = fields.duration("after");
     Survivor survivor = fields.map("on_return", value -> value.oneOf(SURVIVORS));
     if (policy == null) {
@@ -161,12 +129,7 @@ final class ExtensionReader {
   }
 
   private static void contradiction(ComposeFields fields, String key, String policy) {
-    fields
-        .at(key)
-        .fault(
-            Code.CONTRADICTION,
-            "",
-            key + " cannot be used with policy " + policy + "; remove the key");
+    fields.contradicts(key, key + " cannot be used with policy " + policy + "; remove the key");
   }
 
   static @Nullable JobPolicy job(Value section) {
@@ -177,41 +140,26 @@ final class ExtensionReader {
             .parameters(fields.textMap("parameters"))
             .required(new LinkedHashSet<>(fields.texts("required")));
     fields.ifPresent("deadline", Value::duration, builder::deadline);
-    fields.ifPresent("keep_runs", value -> value.count(Integer.MAX_VALUE), builder::keepRuns);
-    fields.ifPresent(
-        "concurrent_runs", value -> value.count(Integer.MAX_VALUE), builder::concurrentRuns);
+    fields.ifPresent("keep_runs", Value::count, builder::keepRuns);
+    fields.ifPresent("concurrent_runs", Value::count, builder::concurrentRuns);
     JobSchedule schedule = schedule(fields);
     if (schedule != null) {
       builder.schedule(schedule);
     }
-    Origins origins =
-        Origins.at(section)
-            .put("onRequest", fields, "on_request")
-            .put("required", fields, "required")
-            .put("keepRuns", fields, "keep_runs")
-            .put("concurrentRuns", fields, "concurrent_runs");
-    return section.reading().build(origins, builder::build);
+
+    return section.build(builder::build);
   }
 
   private static @Nullable JobSchedule schedule(ComposeFields fields) {
-    String zone = Optional.ofNullable(fields.text("time_zone")).orElse("UTC");
-    MissedRuns missed =
-        Optional.ofNullable(fields.<MissedRuns>map("missed_runs", value -> value.oneOf(MISSED)))
-            .orElse(MissedRuns.SKIP);
+    String zone = fields.text("time_zone", "UTC");
+    MissedRuns missed = fields.map("missed_runs", value -> value.oneOf(MISSED), MissedRuns.SKIP);
     Concurrency concurrency =
-        Optional.ofNullable(
-                fields.<Concurrency>map("concurrency", value -> value.oneOf(CONCURRENCY)))
-            .orElse(Concurrency.FORBID);
+        fields.map("concurrency", value -> value.oneOf(CONCURRENCY), Concurrency.FORBID);
     String cron = fields.text("schedule");
     if (cron == null) {
       for (String key : new String[] {"time_zone", "missed_runs", "concurrency"}) {
         if (fields.has(key) && !fields.has("schedule")) {
-          fields
-              .at(key)
-              .fault(
-                  Code.CONTRADICTION,
-                  "",
-                  key + " requires a schedule; add schedule, or remove the key");
+          fields.contradicts(key, key + " requires a schedule; add schedule, or remove the key");
         }
       }
       return null;
@@ -220,9 +168,6 @@ final class ExtensionReader {
         Origins.at(fields.section())
             .put("cron", fields, "schedule")
             .put("zone", fields, "time_zone");
-    return fields
-        .section()
-        .reading()
-        .build(origins, () -> new JobSchedule(cron, zone, missed, concurrency));
+    return origins.build(() -> new JobSchedule(cron, zone, missed, concurrency));
   }
 }

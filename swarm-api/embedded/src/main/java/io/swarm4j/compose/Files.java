@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,16 +32,16 @@ final class Files {
   /**
    * Converts a path from the compose file to an absolute path.
    *
+   * @param folder the folder of an imported file, or null for that of the project
    * @param variables the variables, of which {@code HOME} replaces a leading {@code ~}. Without
    *     {@code HOME}, as on Windows, {@code USERPROFILE} is used
    * @throws IllegalArgumentException if the path is malformed, if it needs these variables and
    *     neither is set, or if the compose text may not refer to files
    */
-  Path resolve(String path, Map<String, String> variables) {
+  Path resolve(@Nullable Path folder, String path, Map<String, String> variables) {
     if (directory == null) {
       throw new IllegalArgumentException(
-          "is a path, but this text is read without access to files; use 'environment', the"
-              + " 'content' of a config, an external secret or a named volume");
+          "is a path, but this text is read without access to files; use 'environment', the 'content' of a config, an external secret or a named volume");
     }
     try {
       if (path.equals("~") || path.startsWith("~/") || path.startsWith("~" + File.separator)) {
@@ -51,7 +52,7 @@ final class Files {
         }
         return Path.of(home + path.substring(1)).normalize();
       }
-      return directory.resolve(path).normalize();
+      return Objects.requireNonNullElse(folder, directory).resolve(path).normalize();
     } catch (InvalidPathException malformed) {
       throw new IllegalArgumentException("is not a path: " + malformed.getReason(), malformed);
     }

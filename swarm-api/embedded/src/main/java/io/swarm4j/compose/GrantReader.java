@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GrantReader {
   static final Vocabulary LONG =
-      Vocabulary.of("source", "target", "uid", "gid", "mode", ExtensionReader.ON_CHANGE);
+      Vocabulary.of("source target uid gid mode", ExtensionReader.ON_CHANGE).open();
   private static final String DECIMAL_THAT_LOOKS_OCTAL = "[1-7][0-7]{2,3}";
 
   private final Definitions definitions;
@@ -58,8 +58,7 @@ final class GrantReader {
       FileTarget file = fields == null ? file(item, source) : file(fields, source);
       ChangePolicy onChange = fields == null ? ChangePolicy.NONE : ExtensionReader.onChange(fields);
       if (found != null && file != null) {
-        R grant =
-            item.reading().build(Origins.at(item), () -> maker.make(found.name(), file, onChange));
+        R grant = item.build(() -> maker.make(found.name(), file, onChange));
         Placed.add(grants, grant, item);
       }
     }
@@ -74,9 +73,7 @@ final class GrantReader {
     String stack = item.reading().options().stackName();
     return String.format(
         Locale.ROOT,
-        "add '%ss: {%s: {file: ...}}' for one that belongs to the stack and is then called %s, or"
-            + " '%ss: {%s: {external: true}}' for one that exists as %s; the stack's name is put"
-            + " before names that are not external",
+        "add '%ss: {%s: {file: ...}}' for one that belongs to the stack and is then called %s, or '%ss: {%s: {external: true}}' for one that exists as %s; the stack's name is put before names that are not external",
         kind,
         source,
         stack + "_" + source,
@@ -86,29 +83,20 @@ final class GrantReader {
   }
 
   private static @Nullable FileTarget file(Value item, String source) {
-    return item.reading().build(Origins.at(item), () -> FileTarget.of(source));
+    return item.build(() -> FileTarget.of(source));
   }
 
   private static @Nullable FileTarget file(ComposeFields fields, String source) {
-    String target = fields.text("target");
-    String uid = fields.text("uid");
-    String gid = fields.text("gid");
-    Integer mode = fields.map("mode", GrantReader::mode);
+
     Origins origins =
         Origins.at(fields.section())
-            .put("name", fields.at(fields.has("target") ? "target" : "source"))
-            .put("mode", fields, "mode");
-    return fields
-        .section()
-        .reading()
-        .build(
-            origins,
-            () ->
-                new FileTarget(
-                    target == null ? source : target,
-                    uid == null ? "0" : uid,
-                    gid == null ? "0" : gid,
-                    mode == null ? FileTarget.DEFAULT_MODE : mode));
+            .put("name", fields.at(fields.has("target") ? "target" : "source"));
+    return origins.build(() ->
+        new FileTarget(
+            fields.text("target", source),
+            fields.text("uid", "0"),
+            fields.text("gid", "0"),
+            fields.map("mode", GrantReader::mode, FileTarget.DEFAULT_MODE)));
   }
 
   /**
@@ -122,8 +110,7 @@ final class GrantReader {
         value.warn(
             String.format(
                 Locale.ROOT,
-                "%s is read as a decimal number, which is %04o in octal; write 0%s if you mean"
-                    + " octal permissions",
+                "%s is read as a decimal number, which is %04o in octal; write 0%s if you mean octal permissions",
                 text,
                 mode,
                 text));

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the {@code healthcheck} section of a service. */
 final class HealthReader {
   static final Vocabulary KEYS =
-      Vocabulary.of(
-          "test", "interval", "timeout", "retries", "start_period", "start_interval", "disable");
+      Vocabulary.of("test interval timeout retries start_period start_interval disable");
 
   private HealthReader() {}
 
@@ -53,19 +52,16 @@ final class HealthReader {
   }
 
   private static @Nullable HealthTimes times(ComposeFields fields) {
-    Integer retries = fields.map("retries", value -> value.count(Integer.MAX_VALUE));
+    Integer retries = fields.map("retries", Value::count);
     return fields
         .section()
-        .reading()
-        .build(
-            origins(fields),
-            () ->
-                new HealthTimes(
-                    time(fields, "interval"),
-                    time(fields, "timeout"),
-                    retries == null ? 0 : retries,
-                    time(fields, "start_period"),
-                    time(fields, "start_interval")));
+        .build(() ->
+            new HealthTimes(
+                time(fields, "interval"),
+                time(fields, "timeout"),
+                retries == null ? 0 : retries,
+                time(fields, "start_period"),
+                time(fields, "start_interval")));
   }
 
   /**
@@ -75,15 +71,6 @@ final class HealthReader {
   private static @Nullable Duration time(ComposeFields fields, String key) {
     Duration time = fields.duration(key);
     return time == null || time.isZero() ? null : time;
-  }
-
-  private static Origins origins(ComposeFields fields) {
-    return Origins.at(fields.section())
-        .put("interval", fields, "interval")
-        .put("timeout", fields, "timeout")
-        .put("startPeriod", fields, "start_period")
-        .put("startInterval", fields, "start_interval")
-        .put("retries", fields, "retries");
   }
 
   private static @Nullable HealthCheck check(ComposeFields fields) {
@@ -116,7 +103,7 @@ final class HealthReader {
     List<String> rest = words.subList(1, words.size());
     return switch (words.get(0).toUpperCase(Locale.ROOT)) {
       case "NONE" -> new HealthCheck.Probe.Disabled();
-      case "CMD" -> test.reading().build(Origins.at(test), () -> new HealthCheck.Probe.Exec(rest));
+      case "CMD" -> test.build(() -> new HealthCheck.Probe.Exec(rest));
       case "CMD-SHELL" -> {
         if (rest.size() == 1) {
           yield shell(test, rest.get(0));
@@ -138,6 +125,6 @@ final class HealthReader {
   }
 
   private static HealthCheck.@Nullable Probe shell(Value test, String line) {
-    return test.reading().build(Origins.at(test), () -> new HealthCheck.Probe.Shell(line));
+    return test.build(() -> new HealthCheck.Probe.Shell(line));
   }
 }

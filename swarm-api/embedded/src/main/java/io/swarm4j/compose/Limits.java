@@ -15,23 +15,17 @@ final class Limits {
   static final int DEPTH = 64;
 
   /**
-   * The maximum size of a YAML document with all aliases expanded, counted as characters plus
-   * nodes.
+   * The maximum amount of data that a compose file may expand to, in characters. The limit applies
+   * to a YAML document with its aliases expanded, and separately to everything that is read from
+   * the documents, such as values, variables, port ranges and the content of referenced files.
    */
-  static final long EXPANDED = 16L << 20;
+  static final long PRODUCED = 32L << 20;
 
-  /**
-   * The maximum amount of data that a compose file may expand to, in characters. Each substituted
-   * variable adds the length of its value. Each generated object, such as one port of a range, adds
-   * {@link #PER_OBJECT}.
-   */
-  static final long PRODUCED = 16L << 20;
-
-  /**
-   * The size, in characters, that is charged against the limit {@link #PRODUCED} for each object
-   * that the reader generates. For example, a port range generates one object for each port.
-   */
+  /** The number of characters that each value counts as, in addition to its text. */
   static final long PER_OBJECT = 64;
+
+  /** The number of characters that a service counts as, in addition to its values. */
+  static final long PER_SERVICE = 1024;
 
   /** The maximum number of errors, and separately of warnings, that are reported for a file. */
   static final int REPORTS = 100;

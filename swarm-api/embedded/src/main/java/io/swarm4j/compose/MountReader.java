@@ -1,16 +1,22 @@
 package io.swarm4j.compose;
 
+import static io.swarm4j.compose.Vocabulary.Treatment.ENGINE;
+import static io.swarm4j.compose.Vocabulary.Treatment.OF_COMPOSE;
+import static io.swarm4j.compose.Vocabulary.Treatment.READ;
+import static io.swarm4j.compose.Vocabulary.Treatment.SKIPPED;
+
+import io.swarm4j.compose.Project.Need;
 import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Mount.MountType;
 import io.swarm4j.model.MountBuilder;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,27 +35,22 @@ final class MountReader {
 
   static final Vocabulary BIND =
       Vocabulary.of("propagation")
+          .open()
           .unsupported("recursive")
-          .skip(CREATE_SOURCE, "the host path must exist on the node; remove the key")
-          .refuse("selinux", "SELinux labels are not supported; remove the key");
-  static final Vocabulary VOLUME = Vocabulary.of("nocopy", "subpath").unsupported("labels");
-  static final Vocabulary TMPFS = Vocabulary.of("size", "mode");
+          .treat(
+              SKIPPED, READ, CREATE_SOURCE, "the host path must exist on the node; remove the key")
+          .treat(OF_COMPOSE, ENGINE, "selinux", "SELinux labels are not supported; remove the key");
+  static final Vocabulary VOLUME = Vocabulary.of("nocopy subpath").open().unsupported("labels");
+  static final Vocabulary TMPFS = Vocabulary.of("size mode").open();
   static final Vocabulary LONG =
-      Vocabulary.of(
-              "type", "source", "target", "read_only", "consistency", "bind", "volume", "tmpfs")
+      Vocabulary.of("type source target read_only consistency bind volume tmpfs")
           .unsupported("image")
           .section("bind", BIND)
           .section("volume", VOLUME)
           .section("tmpfs", TMPFS);
-  private static final Map<String, MountType> TYPES =
-      Map.of(
-          "bind", MountType.BIND,
-          "volume", MountType.VOLUME,
-          "tmpfs", MountType.TMPFS,
-          "npipe", MountType.NPIPE,
-          "cluster", MountType.CLUSTER);
-  private static final Set<String> PROPAGATIONS =
-      Set.of("shared", "rshared", "slave", "rslave", "private", "rprivate");
+  private static final Map<String, MountType> TYPES = Value.words(MountType.class);
+  private static final Map<String, String> PROPAGATIONS =
+      Value.words("shared", "rshared", "slave", "rslave", "private", "rprivate");
   private static final Set<String> WITHOUT_EFFECT =
       Set.of("z", "Z", "cached", "delegated", "consistent");
 
@@ -59,26 +60,8 @@ final class MountReader {
    */
   private static final Set<String> ENGINE_ONLY_OPTIONS =
       Set.of(
-          "exec",
-          "noexec",
-          "suid",
-          "nosuid",
-          "dev",
-          "nodev",
-          "atime",
-          "noatime",
-          "diratime",
-          "nodiratime",
-          "relatime",
-          "norelatime",
-          "strictatime",
-          "sync",
-          "async",
-          "copy",
-          "bind",
-          "rbind",
-          "U",
-          "O");
+          "exec noexec suid nosuid dev nodev atime noatime diratime nodiratime relatime norelatime strictatime sync async copy bind rbind U O"
+              .split(" "));
 
   private final Definitions definitions;
 
@@ -115,13 +98,13 @@ final class MountReader {
       String message =
           "target '" + Value.shorten(target) + "' is not an absolute path; begin it with /";
       if (builder.type() == MountType.TMPFS) {
-        item.drop(Code.INVALID, target, message);
+        item.rejectInProject(Code.INVALID, target, message);
       } else {
         item.fault(Code.INVALID, target, message);
       }
       return;
     }
-    Placed.add(mounts, item.reading().build(Origins.at(item), builder::build), item);
+    Placed.add(mounts, item.build(builder::build), item);
   }
 
   private @Nullable MountBuilder shortForm(Value item) {
@@ -139,17 +122,13 @@ final class MountReader {
     }
     MountBuilder builder = MountBuilder.builder().type(MountType.VOLUME);
     builder.target(parts.get(parts.size() == 1 ? 0 : 1));
+    if (parts.size() > 1 && MountParts.isHostPath(parts.get(0))) {
+      hostPath(item, parts.get(0), builder.type(MountType.BIND), true);
+    } else if (parts.size() > 1 && !named(item, parts.get(0), builder)) {
+      return null;
+    }
     if (parts.size() == 3) {
       options(item, parts.get(2), builder);
-    }
-    if (parts.size() > 1) {
-      String source = parts.get(0);
-      if (MountParts.isHostPath(source)) {
-        builder.type(MountType.BIND);
-        hostPath(item, source, builder, true);
-      } else if (!named(item, source, builder)) {
-        return null;
-      }
     }
     return builder;
   }
@@ -158,12 +137,18 @@ final class MountReader {
     for (String written : options.split(",", -1)) {
       boolean known = WITHOUT_EFFECT.contains(written) || ENGINE_ONLY_OPTIONS.contains(written);
       String option = known ? written : written.toLowerCase(Locale.ROOT);
-      if (PROPAGATIONS.contains(option)) {
+      if (PROPAGATIONS.containsKey(option)) {
         builder.propagation(option);
       } else if (option.equals("ro")) {
         builder.readOnly(true);
       } else if (option.equals("nocopy")) {
         builder.noCopy(true);
+      } else if (option.matches("[zZ]")
+          && item.reading().isProject()
+          && builder.type() == MountType.BIND) {
+        builder.options(List.of(option));
+        item.needs(
+            Need.CONTAINER, "mount option '" + option + "' has no effect without a container");
       } else if (WITHOUT_EFFECT.contains(option)) {
         item.warn("mount option '" + option + "' has no effect in a swarm");
       } else if (ENGINE_ONLY_OPTIONS.contains(option)) {
@@ -197,12 +182,20 @@ final class MountReader {
     ReadContext reading = item.reading();
     boolean isRelative = !source.startsWith("/") && !MountParts.isWindows(source);
     try {
-      String path =
-          isRelative ? reading.files().resolve(source, reading.variables()).toString() : source;
+      String path = isRelative ? item.resolve(source).toString() : source;
       builder.source(path);
-      DockerTranslation docker = reading.docker();
-      if (docker != null && creates) {
-        docker.noteBindSource(item.node().mark(), isRelative, path);
+      if (creates && isRelative && reading.isProject()) {
+        reading.folders().add(path);
+      } else if (!creates
+          && reading.options().containers()
+          && java.nio.file.Files.notExists(Path.of(path))) {
+        item.fault(
+            Code.MISSING,
+            source,
+            "'"
+                + Value.shorten(source)
+                + "' does not exist; create it, or remove "
+                + CREATE_SOURCE);
       }
     } catch (IllegalArgumentException refused) {
       item.fault(Code.INVALID, source, "'" + Value.shorten(source) + "' " + refused.getMessage());
@@ -223,7 +216,22 @@ final class MountReader {
     }
     builder.source(volume.name());
     VolumeReader.Settings settings = volume.spec();
-    if (settings != null) {
+    if (volume.external() && item.reading().isProject()) {
+      item.reading()
+          .needs(
+              Need.VOLUME,
+              new ComposeFault(
+                  volume.mark(),
+                  Code.UNKNOWN_REFERENCE,
+                  "volumes." + key,
+                  volume.name(),
+                  "the external volume '"
+                      + volume.name()
+                      + "' does not exist; create it with docker volume create, or remove 'external' so that the stack creates it"));
+    } else if (settings != null) {
+      item.reading()
+          .countGenerated(
+              item, (settings.options().size() + settings.labels().size()) * Limits.PER_OBJECT);
       builder.driverOptions(settings.options()).labels(settings.labels());
       Optional.ofNullable(settings.driver()).ifPresent(builder::driver);
     }
@@ -231,15 +239,7 @@ final class MountReader {
   }
 
   private @Nullable MountBuilder longForm(Value item) {
-    ReadContext reading = item.reading();
-    boolean createsSource =
-        !reading.interpolateQuietly(item.node(), "bind", CREATE_SOURCE).equalsIgnoreCase("false");
-    Yaml keys =
-        reading.docker() == null
-            ? item.node()
-            : Tree.withoutAt(item.node(), List.of("bind"), CREATE_SOURCE);
-    ComposeFields fields =
-        ComposeFields.of(new Value(reading, keys, item.mark(), item.path()), LONG);
+    ComposeFields fields = ComposeFields.of(item, LONG);
     fields.required("type", "write bind, volume or tmpfs");
     MountType type = fields.map("type", value -> value.oneOf(TYPES));
     String target = fields.required("target", "write an absolute path inside the task");
@@ -249,7 +249,11 @@ final class MountReader {
       fields.at("consistency").warn("consistency has no effect in a swarm");
     }
     ComposeFields bind = fields.child("bind", BIND);
-    bind.ifPresent("propagation", value -> value.oneOf(identity()), builder::propagation);
+    bind.ifPresent("propagation", value -> value.oneOf(PROPAGATIONS), builder::propagation);
+    bind.ifPresent(
+        "selinux",
+        value -> value.oneOf(Map.of("z", List.of("z"), "Z", List.of("Z"))),
+        builder::options);
     ComposeFields volume = fields.child("volume", VOLUME);
     builder.noCopy(volume.bool("nocopy"));
     volume.ifPresent("subpath", Value::textIfAny, builder::subpath);
@@ -275,19 +279,17 @@ final class MountReader {
       return named(fields.at("source"), source, builder) ? builder : null;
     }
     if (type == MountType.BIND) {
-      hostPath(fields.at("source"), source, builder, createsSource);
+      hostPath(
+          fields.at("source"),
+          source,
+          builder,
+          !bind.has(CREATE_SOURCE) || bind.bool(CREATE_SOURCE));
     } else {
       Definition<VolumeReader.Settings> cluster =
           type == MountType.CLUSTER ? definitions.volumes().get(source) : null;
       builder.source(cluster == null ? source : cluster.name());
     }
     return builder;
-  }
-
-  private static Map<String, String> identity() {
-    Map<String, String> words = new TreeMap<>();
-    PROPAGATIONS.forEach(word -> words.put(word, word));
-    return words;
   }
 
   /** Reads one entry of {@code tmpfs}, such as {@code /run} or {@code /run:size=64m,mode=1777}. */
@@ -302,14 +304,20 @@ final class MountReader {
             .type(MountType.TMPFS)
             .target(colon < 0 ? text : text.substring(0, colon));
     String options = colon < 0 ? "" : text.substring(colon + 1);
+    item.reading()
+        .countGenerated(item, options.chars().filter(c -> c == ',').count() * Limits.PER_OBJECT);
+    boolean applies = item.reading().isProject();
+    // In the fields of a mount, 0 means the default. As an option, it means no limit or no access.
     List<String> unknown =
         Stream.of(options.split(","))
-            .filter(option -> !option.isEmpty() && !tmpfsOption(option, builder))
+            .filter(option ->
+                (applies && option.matches("(size|mode)=0+"))
+                    || (!option.isEmpty() && !tmpfsOption(option, builder)))
             .toList();
     if (!unknown.isEmpty()) {
-      item.drop(
-          Code.INVALID,
-          text,
+      builder.options(applies ? unknown : List.of());
+      item.needs(
+          applies ? Need.CONTAINER : Need.COMPOSE,
           "'"
               + Value.shorten(String.join(",", unknown))
               + "' is not known as a tmpfs option; write size=64m, mode=1777, ro or rw");

@@ -1,5 +1,9 @@
 package io.swarm4j.compose;
 
+import static io.swarm4j.compose.Vocabulary.Treatment.READ;
+import static io.swarm4j.compose.Vocabulary.Treatment.REFUSED;
+
+import io.swarm4j.compose.Project.Need;
 import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Ip;
@@ -10,29 +14,28 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one network of the top-level {@code networks} section. */
 final class NetworkReader {
   private static final String ENCRYPTED = "encrypted";
   private static final int MAX_SUBNETS = 64;
-  static final Vocabulary IPAM_CONFIG =
-      Vocabulary.of("subnet", "gateway", "ip_range", "aux_addresses");
+  static final Vocabulary IPAM_CONFIG = Vocabulary.of("subnet gateway ip_range aux_addresses");
   static final Vocabulary IPAM =
-      Vocabulary.of("driver", "config")
-          .refuse("options", "options of IPAM drivers are not supported; remove the key");
+      Vocabulary.of("driver config")
+          .treat(
+              REFUSED,
+              READ,
+              "options",
+              "options of IPAM drivers are not supported; remove the key");
   static final Vocabulary KEYS =
-      Vocabulary.of(
-              "driver",
-              "driver_opts",
-              "attachable",
-              "internal",
-              "enable_ipv6",
-              "labels",
-              "ipam",
-              "external",
-              "name")
-          .unsupported("enable_ipv4")
+      Vocabulary.of("driver driver_opts attachable internal enable_ipv6 labels ipam external name")
+          .treat(
+              REFUSED,
+              READ,
+              "enable_ipv4",
+              "enable_ipv4 is not supported in a swarm; remove the key")
           .section("ipam", IPAM);
 
   private NetworkReader() {}
@@ -61,10 +64,54 @@ final class NetworkReader {
             .encrypted(encrypted != null && !encrypted.equals("false"))
             .pools(Placed.specs(pools));
     fields.ifPresent("driver", Value::text, builder::driver);
+    if (fields.section().reading().isProject()) {
+      addEngine(fields, ipam, builder);
+    }
     Value named = fields.has("name") ? fields.at("name") : fields.section();
     Origins origins =
         Origins.at(fields.section()).put("name", named).putAll("pools", Placed.places(pools));
-    return fields.section().reading().build(origins, builder::build);
+    return origins.build(builder::build);
+  }
+
+  /** Adds the settings with which Compose would create a bridge network on the engine. */
+  private static void addEngine(
+      ComposeFields fields, ComposeFields ipam, NetworkSpecBuilder builder) {
+    String driver = Objects.requireNonNullElse(fields.text("driver"), "bridge");
+    if (fields.has("enable_ipv4") && !fields.bool("enable_ipv4")) {
+      fields
+          .at("enable_ipv4")
+          .needs(
+              Need.UNSUPPORTED,
+              "enable_ipv4 cannot be false, because tasks need IPv4; remove the key");
+    }
+    boolean isBridge = driver.equals("bridge");
+    var engine =
+        new NetworkSpec.OnEngine(
+            null,
+            isBridge ? builder.options() : Map.of(),
+            builder.ipv6(),
+            builder.pools(),
+            ipam.textMap("options"));
+    if (!engine.options().isEmpty()) {
+      fields
+          .at("driver_opts")
+          .needs(Need.ONE_ENGINE, "driver_opts of a bridge need a single engine; remove the key");
+    }
+    if (!engine.ipamOptions().isEmpty()) {
+      ipam.at("options").needs(Need.ONE_ENGINE, IPAM.rule("options").remedy());
+    }
+    if (isBridge && fields.has("driver")) {
+      builder.driver("overlay").options(Map.of());
+    } else if (!isBridge && !driver.equals("overlay")) {
+      fields
+          .at("driver")
+          .needs(
+              Need.DATA_PLANE,
+              "driver "
+                  + Value.shorten(driver)
+                  + " is not supported on one engine; create the network with docker network create, and declare it as external");
+    }
+    builder.engine(engine.equals(NetworkSpec.OnEngine.DEFAULT) ? null : engine);
   }
 
   private static List<Placed<NetworkSpec.IpPool>> pools(ComposeFields ipam) {
@@ -83,8 +130,8 @@ final class NetworkReader {
       if (config.required("subnet", "write one such as 10.1.0.0/24") == null) {
         continue;
       }
-      Subnet subnet = config.map("subnet", NetworkReader::subnet);
-      Subnet range = config.map("ip_range", NetworkReader::subnet);
+      Subnet subnet = config.map("subnet", value -> value.build(Subnet::parse));
+      Subnet range = config.map("ip_range", value -> value.build(Subnet::parse));
       Ip gateway = config.map("gateway", NetworkReader::ip);
       Map<String, Ip> reserved = new LinkedHashMap<>();
       config
@@ -98,24 +145,16 @@ final class NetworkReader {
       if (subnet != null) {
         Origins origins =
             Origins.at(item)
-                .put("subnet", config, "subnet")
                 .put("range", config, "ip_range")
-                .put("gateway", config, "gateway")
                 .put("reserved", config, "aux_addresses");
         NetworkSpec.IpPool pool =
-            item.reading()
-                .build(origins, () -> new NetworkSpec.IpPool(subnet, range, gateway, reserved));
+            origins.build(() -> new NetworkSpec.IpPool(subnet, range, gateway, reserved));
         if (pool != null) {
           pools.add(new Placed<>(pool, item));
         }
       }
     }
     return pools;
-  }
-
-  private static @Nullable Subnet subnet(Value value) {
-    String text = value.text();
-    return text == null ? null : value.reading().build(Origins.at(value), () -> Subnet.parse(text));
   }
 
   static boolean isIp(String text) {
@@ -129,7 +168,6 @@ final class NetworkReader {
 
   /** Reads an IP address. If the value is not an address, records an error and returns null. */
   static @Nullable Ip ip(Value value) {
-    String text = value.text();
-    return text == null ? null : value.reading().build(Origins.at(value), () -> Ip.parse(text));
+    return value.build(Ip::parse);
   }
 }

@@ -2,8 +2,11 @@ package io.swarm4j.compose;
 
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maps the fields of a spec to the positions in the compose file from which they were read. When
@@ -20,8 +23,8 @@ final class Origins {
   }
 
   /**
-   * Creates an instance that initially maps every field of a spec to the position of {@code whole}
-   * in the compose file. More precise positions can be added for individual fields.
+   * Creates an instance that maps a field of a spec to the key of {@code whole} that has its name
+   * in snake case, or else to {@code whole} itself. Other positions can be added.
    */
   static Origins at(Value whole) {
     return new Origins(whole);
@@ -35,6 +38,11 @@ final class Origins {
   @SuppressWarnings("ReferenceEquality") // Equal values can stand at different places.
   boolean isWhole(Value place) {
     return place == whole;
+  }
+
+  /** Builds a spec, or returns null after recording each of its errors at its position. */
+  <T> @Nullable T build(Supplier<T> supplier) {
+    return whole.reading().build(this, supplier);
   }
 
   /** Records that the spec field {@code component} was read from {@code origin}. */
@@ -84,8 +92,11 @@ final class Origins {
         }
       }
       Supplier<Value> origin = components.get(component);
+      String key = component.replaceAll("[A-Z]", "_$0").toLowerCase(Locale.ROOT);
       if (origin != null) {
         return origin.get();
+      } else if (whole.isMapping() && Tree.get(whole.node(), key) != null) {
+        return Objects.requireNonNull(whole.mapping().get(key));
       }
       int dot = rest.lastIndexOf('.');
       if (dot < 0) {

@@ -1,5 +1,7 @@
 package io.swarm4j.compose;
 
+import static io.swarm4j.compose.Vocabulary.Treatment.REFUSED;
+
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.Payload;
@@ -12,17 +14,24 @@ import org.jspecify.annotations.Nullable;
 final class PayloadReader {
   private static final String NO_DRIVER = "drivers are not supported; provide the content with ";
   static final Vocabulary SECRET =
-      Vocabulary.of("file", "environment", "external", "name", "labels", "template_driver")
-          .refuse("driver", NO_DRIVER + "'file', 'environment' or 'external'")
-          .refuse("driver_opts", NO_DRIVER + "'file', 'environment' or 'external'")
-          .refuse(
+      Vocabulary.of("file environment external name labels template_driver")
+          .treat(
+              REFUSED,
+              REFUSED,
+              "driver driver_opts",
+              NO_DRIVER + "'file', 'environment' or 'external'")
+          .treat(
+              REFUSED,
+              REFUSED,
               "content",
-              "the content of a secret does not belong in the file; use 'file', 'environment' or"
-                  + " 'external'");
+              "the content of a secret does not belong in the file; use 'file', 'environment' or 'external'");
   static final Vocabulary CONFIG =
-      Vocabulary.of(
-              "file", "content", "environment", "external", "name", "labels", "template_driver")
-          .refuse("driver", NO_DRIVER + "'file', 'content', 'environment' or 'external'");
+      Vocabulary.of("file content environment external name labels template_driver")
+          .treat(
+              REFUSED,
+              REFUSED,
+              "driver",
+              NO_DRIVER + "'file', 'content', 'environment' or 'external'");
 
   private PayloadReader() {}
 
@@ -76,21 +85,18 @@ final class PayloadReader {
     if (data == null) {
       return null;
     }
+    source.reading().countGenerated(source, data.size());
     Value named = fields.has("name") ? fields.at("name") : fields.section();
-    return source
-        .reading()
-        .build(
-            Origins.at(fields.section()).put("name", named).put("data", source),
-            () -> maker.make(name, labels, data, templated));
+    return Origins.at(fields.section())
+        .put("name", named)
+        .put("data", source)
+        .build(() -> maker.make(name, labels, data, templated));
   }
 
   private static @Nullable Payload payload(Value source, String key) {
     ReadContext reading = source.reading();
     return switch (key) {
-      case "file" ->
-          source.parse(text ->
-              new Payload(
-                  reading.files().bytes(reading.files().resolve(text, reading.variables()))));
+      case "file" -> source.parse(text -> new Payload(reading.files().bytes(source.resolve(text))));
       case "environment" ->
           source.parse(text -> {
             String value = reading.variables(source.mark()).get(text);

@@ -1,5 +1,8 @@
 package io.swarm4j.compose;
 
+import static io.swarm4j.compose.Vocabulary.Treatment.IGNORED;
+import static io.swarm4j.compose.Vocabulary.Treatment.REFUSED;
+
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.PortSpec;
@@ -23,15 +26,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class PortReader {
   static final Vocabulary LONG =
-      Vocabulary.of("target", "published", "protocol", "mode", "name", "host_ip")
-          .refuse(
+      Vocabulary.of("target published protocol mode name host_ip")
+          .treat(
+              REFUSED,
+              IGNORED,
               "app_protocol",
               "app_protocol is not supported, because ports are balanced per connection; remove the"
                   + " key");
-  private static final Map<String, Protocol> PROTOCOLS =
-      Map.of("tcp", Protocol.TCP, "udp", Protocol.UDP, "sctp", Protocol.SCTP);
-  private static final Map<String, PublishMode> MODES =
-      Map.of("ingress", PublishMode.INGRESS, "host", PublishMode.HOST);
+  private static final Map<String, Protocol> PROTOCOLS = Value.words(Protocol.class);
+  private static final Map<String, PublishMode> MODES = Value.words(PublishMode.class);
   private static final int LAST = 65535;
   private static final String RANGE = "([0-9]{1,5})(?:-([0-9]{1,5}))?";
   private static final Pattern SHORT =
@@ -127,7 +130,7 @@ final class PortReader {
   private static @Nullable PortSpec longForm(Value item) {
     ComposeFields fields = ComposeFields.of(item, LONG);
     fields.required("target", "write the port that the task listens on");
-    Integer target = fields.map("target", value -> value.count(LAST));
+    Integer target = fields.map("target", value -> value.within(0, LAST));
     Integer published = fields.map("published", PortReader::single);
     Protocol protocol = fields.map("protocol", value -> value.oneOfIfAny(PROTOCOLS));
     PublishMode mode = fields.map("mode", value -> value.oneOfIfAny(MODES));
@@ -140,19 +143,15 @@ final class PortReader {
     if (target == null) {
       return null;
     }
-    Origins origins =
-        Origins.at(item).put("target", fields, "target").put("published", fields, "published");
-    return item.reading()
-        .build(
-            origins,
-            () ->
-                new PortSpec(
-                    name == null ? "" : name,
-                    protocol == null ? Protocol.TCP : protocol,
-                    target,
-                    published == null ? 0 : published,
-                    mode == null ? PublishMode.INGRESS : mode,
-                    bind));
+
+    return item.build(() ->
+        new PortSpec(
+            name == null ? "" : name,
+            protocol == null ? Protocol.TCP : protocol,
+            target,
+            published == null ? 0 : published,
+            mode == null ? PublishMode.INGRESS : mode,
+            bind));
   }
 
   /**
@@ -169,7 +168,7 @@ final class PortReader {
           }
           return given;
         });
-    return text == null ? null : value.count(LAST);
+    return text == null ? null : value.within(0, LAST);
   }
 
   private static List<PortSpec> shortForm(String text, ReadContext reading) {
@@ -229,13 +228,14 @@ final class PortReader {
   }
 
   /**
-   * Returns the addresses of a port. An empty list means all addresses, except under {@code
-   * docker()}, where it means 127.0.0.1. A socket for :: also accepts IPv4.
+   * Returns the addresses of a port. An empty list means the swarm's default. A wildcard is kept
+   * with Compose's meaning, because the default of {@code docker()} is 127.0.0.1. A socket for ::
+   * also accepts IPv4.
    */
   private static List<String> bind(@Nullable String address, ReadContext reading) {
     return address == null
             || address.isEmpty()
-            || (EVERYWHERE.contains(address) && reading.docker() == null)
+            || (EVERYWHERE.contains(address) && !reading.isProject())
         ? List.of()
         : List.of(address);
   }

@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ProgramReader {
   static final String KEY = "x-program";
   static final Vocabulary KEYS =
-      Vocabulary.of(
-          "jar", "main", "command", "class_path", "jvm_options", "java_home", "external_names");
+      Vocabulary.of("jar main command class_path jvm_options java_home external_names");
 
   private ProgramReader() {}
 
@@ -45,15 +43,13 @@ final class ProgramReader {
         section.fault(
             Code.MISSING,
             "",
-            "x-program defines the program for the service's image, but the service has no image;"
-                + " add the key image");
+            "x-program defines the program for the service's image, but the service has no image; add the key image");
       } else if (program != null
           && !programs.computeIfAbsent(image, any -> program).equals(program)) {
         section.fault(
             Code.DUPLICATE,
             image,
-            "another service defines a different program for the same image; give each program its"
-                + " own image name");
+            "another service defines a different program for the same image; give each program its own image name");
       }
     }
     if (reading.faultCount() > 0) {
@@ -85,7 +81,7 @@ final class ProgramReader {
     for (Map.Entry<String, Value> key : keys.entrySet()) {
       Program before = program;
       UnaryOperator<Program> option = option(key.getKey(), key.getValue());
-      program = before == null ? null : build(key.getValue(), () -> option.apply(before));
+      program = before == null ? null : key.getValue().build(() -> option.apply(before));
     }
     return section.reading().faultCount() > faults ? null : program;
   }
@@ -96,19 +92,19 @@ final class ProgramReader {
       if (words.length > 0 && words[0].matches("[^/$][^$]*/[^$]*")) {
         words[0] = resolveCommand(value, words[0]);
       }
-      return build(value, () -> Program.command(words));
+      return value.build(() -> Program.command(words));
     } else if (kind.equals("jar")) {
       Path jar = path(value);
       return jar == null ? null : Program.jar(jar);
     }
     String name = value.text();
-    return name == null ? null : build(value, () -> Program.main(name));
+    return name == null ? null : value.build(() -> Program.main(name));
   }
 
   /** Resolves a relative command path against the compose file's folder. */
   private static String resolveCommand(Value at, String command) {
     try {
-      return at.reading().files().resolve(command, at.reading().variables()).toString();
+      return at.resolve(command).toString();
     } catch (IllegalArgumentException refused) {
       at.fault(Code.INVALID, command, "'" + Value.shorten(command) + "' " + refused.getMessage());
       return command;
@@ -141,11 +137,6 @@ final class ProgramReader {
   }
 
   private static @Nullable Path path(Value value) {
-    ReadContext reading = value.reading();
-    return value.parse(text -> reading.files().resolve(text, reading.variables()));
-  }
-
-  private static @Nullable Program build(Value at, Supplier<Program> maker) {
-    return at.reading().build(Origins.at(at), maker);
+    return value.parse(value::resolve);
   }
 }

@@ -14,11 +14,6 @@ final class ProjectDetection {
   private static final Pattern SWARM_ONLY_KEYS =
       Pattern.compile("placement|update_config|rollback_config|endpoint_mode|x-.*");
 
-  private static final Pattern COMPOSE_ONLY_KEYS =
-      Pattern.compile(
-          "build|restart|container_name|links|profiles|extends|pull_policy|platform|shm_size"
-              + "|security_opt|network_mode|volumes_from|scale|cpus|mem_limit|pids_limit");
-
   private ProjectDetection() {}
 
   /**
@@ -42,17 +37,6 @@ final class ProjectDetection {
     return has(root, "name")
         || services.stream().anyMatch(service -> suggestsCompose(service, root))
         || (COMPOSE_NAME.matcher(name).matches() && !text.contains("x-program"));
-  }
-
-  /** Returns a key of the file that only Compose reads, or an empty string if it has none. */
-  static String composeKey(Yaml root) {
-    return Stream.concat(
-            Stream.of("include", "name").filter(key -> has(root, key)),
-            Tree.entries(Tree.get(root, "services")).values().stream()
-                .flatMap(service -> Tree.entries(service).keySet().stream())
-                .filter(COMPOSE_ONLY_KEYS.asMatchPredicate()))
-        .findFirst()
-        .orElse("");
   }
 
   private static boolean needsCompose(Yaml service) {

@@ -2,13 +2,11 @@ package io.swarm4j.compose;
 
 import io.swarm4j.model.Fault.Code;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +18,9 @@ final class ProjectImports {
 
   private final ReadContext reading;
   private final YamlMerge merge;
+
+  /** The files that have been parsed, by their path and surroundings. */
+  private final Map<List<Object>, Yaml> loaded = new HashMap<>();
 
   ProjectImports(ReadContext reading) {
     this.reading = reading;
@@ -42,6 +43,8 @@ final class ProjectImports {
             (name, service) -> extended(root, name, service, depth));
     for (Yaml item : Tree.items(Tree.get(root, "include"))) {
       whole = merge.merge(included(item, depth), whole);
+      reading.countGenerated(
+          new Value(reading, item, "include"), Tree.entries(Tree.get(whole, "services")).size());
     }
     return whole;
   }
@@ -68,8 +71,7 @@ final class ProjectImports {
   }
 
   private @Nullable Path path(Yaml node) {
-    return new Value(reading, node, "include")
-        .parse(text -> reading.files().resolve(text, reading.variables()));
+    return new Value(reading, node, "include").parse(text -> reading.resolve(node.mark(), text));
   }
 
   /**
@@ -81,28 +83,20 @@ final class ProjectImports {
     List<Yaml> files = Tree.items(Tree.get(item, "env_file"));
     Path dotEnv = folder.resolve(".env");
     if (files.isEmpty() && java.nio.file.Files.isRegularFile(dotEnv)) {
-      files = List.of(Tree.scalar(item.mark(), escaped(dotEnv)));
+      files = List.of(Tree.scalar(item.mark(), dotEnv.toString().replace("$", "$$")));
     }
     Map<String, String> all = new TreeMap<>(outer);
     for (Yaml file : files) {
       Map<String, String> read =
           new Value(reading, file, "include.env_file")
               .parse(text -> {
-                Path path = reading.files().resolve(text, outer);
-                return DotEnv.read(
-                    reading.files().text(path),
-                    all,
-                    (line, message) ->
-                        reading.warn(new Mark(path.toString(), line, 1), "", message));
+                Path path = reading.resolve(file.mark(), text);
+                return DotEnv.read(reading.files().text(path), all, path, reading::warn);
               });
       all.putAll(read == null ? Map.of() : read);
       all.putAll(outer);
     }
     return all;
-  }
-
-  private static String escaped(Path path) {
-    return path.toString().replace("$", "$$");
   }
 
   private Yaml extended(Yaml root, String name, Yaml service, int depth) {
@@ -136,6 +130,7 @@ final class ProjectImports {
               + "' is not defined in the file that extends refers to; name a service of that file");
       return own;
     }
+    reading.countGenerated(at, Tree.entries(base).size() * Limits.PER_OBJECT);
     Yaml merged = merge.merge(services(extended(file, wanted, base, depth + 1)), services(own));
     return Objects.requireNonNullElse(Tree.get(merged, "services", "one"), own);
   }
@@ -158,7 +153,7 @@ final class ProjectImports {
   }
 
   /**
-   * Reads an imported compose file and makes its relative paths absolute. Returns null after
+   * Parses an imported compose file, unless that has been done already. Returns null after
    * recording an error.
    *
    * @param folder the folder against which relative paths are resolved, or null for the folder of
@@ -168,123 +163,20 @@ final class ProjectImports {
       Value at, @Nullable Path folder, Map<String, String> variables, int depth) {
     checkDepth(at, depth);
     return at.parse(text -> {
-      Path path = reading.files().resolve(text, reading.variables());
-      // Creates a distinct String instance for the file name. The variables to substitute in an
-      // imported file are looked up by the identity of this string, not by its value.
-      String name = new String(path.toString().toCharArray());
-      reading.setVariables(name, variables);
-      Yaml file = YamlReader.read(name, reading.files().text(path), reading::fault);
-      reading.countGenerated(at, file.weight());
-      return rebased(file, folder != null ? folder : Objects.requireNonNull(path.getParent()));
+      Path path = at.resolve(text);
+      var surroundings =
+          new ReadContext.Imported(
+              variables, folder != null ? folder : Objects.requireNonNull(path.getParent()));
+      return loaded.computeIfAbsent(
+          List.of(path, surroundings),
+          _ -> {
+            // The surroundings of a file are looked up by the identity of its name.
+            String name = new String(path.toString().toCharArray());
+            reading.register(name, surroundings);
+            Yaml file = YamlReader.read(name, reading.files().text(path), reading::fault);
+            reading.countGenerated(at, file.weight());
+            return file;
+          });
     });
-  }
-
-  private Yaml rebased(Yaml file, Path folder) {
-    String prefix = escaped(folder) + "/";
-    UnaryOperator<Yaml> path = node -> prefixed(node, prefix, "[^/~].*");
-    UnaryOperator<Yaml> source = node -> prefixed(node, prefix, "\\..*");
-    Yaml moved =
-        Tree.withEach(
-            under(file, all -> rebasedIncludes(all, path), "include"),
-            "services",
-            (name, service) -> {
-              Yaml mounted = inEach(rebasedProgram(service, prefix), "volumes", "source", source);
-              return under(inEach(mounted, "env_file", "path", path), path, "extends", "file");
-            });
-    if (reading.readsBuilds()) {
-      moved =
-          Tree.withEach(
-              ContainerTranslation.withLongBuilds(moved),
-              "services",
-              (name, service) -> under(service, build -> rebasedBuild(build, prefix), "build"));
-    }
-    for (String section : List.of("secrets", "configs")) {
-      moved = Tree.withEach(moved, section, (name, payload) -> under(payload, path, "file"));
-    }
-    return moved;
-  }
-
-  private Yaml rebasedBuild(Yaml build, String prefix) {
-    return under(
-        Tree.withDefault(build, Tree.scalar(build.mark(), "."), "context"),
-        context -> prefixed(context, prefix, ContainerTranslation.RELATIVE_CONTEXT),
-        "context");
-  }
-
-  private static Yaml rebasedIncludes(Yaml includes, UnaryOperator<Yaml> path) {
-    List<Yaml> items = new ArrayList<>(Tree.items(includes));
-    items.replaceAll(path);
-    for (String key : List.of("path", "env_file", "project_directory")) {
-      items.replaceAll(item -> under(item, value -> oneOrEach(value, path), key));
-    }
-    return Tree.sequence(includes.mark(), items);
-  }
-
-  private Yaml rebasedProgram(Yaml service, String prefix) {
-    UnaryOperator<Yaml> path = node -> prefixed(node, prefix, "[^/~].*");
-    Yaml moved = service;
-    for (String key : List.of("jar", "class_path", "java_home")) {
-      moved = under(moved, value -> oneOrEach(value, path), ProgramReader.KEY, key);
-    }
-    return under(moved, words -> rebasedCommand(words, prefix), ProgramReader.KEY, "command");
-  }
-
-  private Yaml rebasedCommand(Yaml command, String prefix) {
-    List<Yaml> words = new ArrayList<>();
-    try {
-      if (command instanceof Yaml.Scalar line) {
-        Words.split(line.text()).forEach(word -> words.add(Tree.scalar(line.mark(), word)));
-      } else {
-        words.addAll(Tree.items(command));
-      }
-    } catch (IllegalArgumentException malformed) {
-      // Leaves the malformed command unchanged, because ProgramReader reports the error later.
-      return command;
-    }
-    Yaml first = words.isEmpty() ? null : prefixed(words.get(0), prefix, "[^/$][^$]*/[^$]*");
-    if (first == null || first.equals(words.get(0))) {
-      return command;
-    }
-    words.set(0, first);
-    return Tree.sequence(command.mark(), words);
-  }
-
-  private static Yaml oneOrEach(Yaml node, UnaryOperator<Yaml> change) {
-    return node instanceof Yaml.Sequence list
-        ? Tree.sequence(list.mark(), list.items().stream().map(change).toList())
-        : change.apply(node);
-  }
-
-  /**
-   * Returns a copy of {@code node} in which {@code change} has been applied to every item of the
-   * list named {@code list}. Compose allows an item to be a scalar (short syntax) or a mapping
-   * (long syntax). The function is therefore applied both to the item itself and to the item's
-   * value for {@code key}.
-   */
-  private static Yaml inEach(Yaml node, String list, String key, UnaryOperator<Yaml> change) {
-    return under(
-        node,
-        all -> {
-          List<Yaml> items = new ArrayList<>(Tree.items(all));
-          items.replaceAll(item -> under(change.apply(item), change, key));
-          return Tree.sequence(all.mark(), items);
-        },
-        list);
-  }
-
-  private static Yaml under(Yaml node, UnaryOperator<Yaml> change, String... path) {
-    Yaml present = Tree.get(node, path);
-    return present == null ? node : Tree.with(node, change.apply(present), path);
-  }
-
-  private Yaml prefixed(Yaml node, String prefix, String relative) {
-    String path = reading.interpolateQuietly(node);
-    if (!path.matches(relative)) {
-      return node;
-    }
-    Optional.ofNullable(reading.docker()).ifPresent(docker -> docker.noteRebased(node.mark()));
-    boolean fromVariable = path.startsWith("./") && !Tree.text(node).startsWith("./");
-    String written = fromVariable ? path.replace("$", "$$") : Tree.text(node);
-    return Tree.scalar(node.mark(), prefix + written.replaceFirst("^\\./", ""));
   }
 }

@@ -49,7 +49,6 @@ final class ProjectTranslation {
   private final ReadContext reading;
   private final Map<String, Yaml> services;
   private final Set<String> profiles;
-  private final ContainerTranslation containers;
 
   /** For each service, the aliases that the {@code links} of other services give it. */
   private final Map<String, List<Yaml>> linkNames = new HashMap<>();
@@ -57,8 +56,7 @@ final class ProjectTranslation {
   private ProjectTranslation(Yaml root, ReadContext reading) {
     this.reading = reading;
     this.services = Tree.entries(Tree.get(root, "services"));
-    this.containers =
-        new ContainerTranslation(services, Tree.entries(Tree.get(root, "secrets")), reading);
+
     this.profiles = new TreeSet<>(requestedProfiles(reading));
     for (String selected : reading.options().services()) {
       profiles.addAll(profilesOf(services.get(selected)));
@@ -76,24 +74,15 @@ final class ProjectTranslation {
   static Yaml toStack(Yaml file, ReadContext reading) {
     Yaml whole = Tree.without(new ProjectImports(reading).resolve(file), "version", "name");
     new ProjectTranslation(whole, reading).checkProfiles(whole);
-    DockerTranslation docker = reading.docker();
-    if (docker != null) {
-      docker.noteServices(Tree.entries(Tree.get(whole, "services")).keySet(), reading);
-    }
+
     Yaml root = ServiceSelection.apply(whole, reading);
     ProjectTranslation project = new ProjectTranslation(root, reading);
     root = Tree.withEach(root, "services", project::service);
-    root = ServiceSelection.withoutUnused(project.withoutDots(root, "services"), reading);
-    if (reading.options().containers()) {
-      root = Tree.withEach(root, "networks", project.containers::network);
-    }
-    return Tree.withEach(
-        root,
-        "networks",
-        (name, network) ->
-            reading.interpolateQuietly(network, "driver").equals("bridge")
-                ? Tree.without(network, "driver", "driver_opts")
-                : network);
+    Set<String> kept = Tree.entries(Tree.get(root, "services")).keySet();
+    Tree.entries(Tree.get(whole, "services")).keySet().stream()
+        .filter(name -> !kept.contains(name))
+        .forEach(name -> reading.omitted().add(reading.fullName(name)));
+    return ServiceSelection.withoutUnused(project.withoutDots(root, "services"), reading);
   }
 
   private static Collection<String> requestedProfiles(ReadContext reading) {
@@ -128,7 +117,7 @@ final class ProjectTranslation {
       if (!profile.matches("\\*?") && !known.contains(profile)) {
         reading.warn(
             root.mark(),
-            "",
+            "profiles",
             "no service has the profile '" + profile + "'; the file has the profiles " + known);
       }
     }
@@ -154,10 +143,7 @@ final class ProjectTranslation {
     if (!isEnabled(written)) {
       return null;
     }
-    Yaml service = reading.options().containers() ? containers.service(name, written) : written;
-    DockerTranslation docker = reading.docker();
-    service = docker == null ? service : docker.service(name, service, containers);
-    service = new SharedNamespaces(services, reading).translate(name, service);
+    Yaml service = new SharedNamespaces(services, reading).translate(name, written);
     for (String key : List.of("command", "entrypoint")) {
       if (Tree.get(service, key) instanceof Yaml.Scalar value && value.isNull()) {
         // Removes a command or entrypoint that is set to null, because null means that the image's
@@ -165,30 +151,61 @@ final class ProjectTranslation {
         service = Tree.without(service, key);
       }
     }
+    if (reading.options().containers() && Tree.get(service, ProgramReader.KEY) == null) {
+      service = withoutModes(service);
+    }
     Yaml build = Tree.get(service, "build");
-    if (build != null) {
+    if (build != null && Tree.get(service, "image") == null) {
       String image = (reading.options().stackName() + "-" + name).toLowerCase(Locale.ROOT);
-      service = Tree.withDefault(service, Tree.scalar(build.mark(), image), "image");
+      service = Tree.with(service, Tree.scalar(build.mark(), image), "image");
+      service = Tree.with(service, Tree.scalar(build.mark(), ""), BuildReader.UNNAMED);
     }
     for (List<String> move : MOVED) {
       Yaml value = Tree.get(service, move.get(0));
       if (value != null) {
-        service = Tree.withDefault(service, value, move.get(1).split("\\."));
+        String[] path = move.get(1).split("\\.");
+        String text = reading.interpolateQuietly(value);
+        // Compose takes a limit of 0 as absent.
+        if ((move.get(0).equals("scale") || differ(text, "0"))
+            && differ(text, reading.interpolateQuietly(service, path))) {
+          new Value(reading, value, "services." + name + "." + move.get(0))
+              .reject(
+                  Code.CONTRADICTION,
+                  "",
+                  move.get(0) + " differs from " + move.get(1) + "; remove one of them");
+        }
+        service = Tree.withDefault(service, value, path);
         service = Tree.without(service, move.get(0));
       }
     }
     service = health(aliases(name, dependencies(name, restart(name, service))));
-    service = withoutDots(service, "depends_on");
-    return Tree.without(
-        service,
-        "profiles",
-        "build",
-        "restart",
-        "links",
-        "container_name",
-        "pull_policy",
-        "develop",
-        "attach");
+    return Tree.without(withoutDots(service, "depends_on"), "restart");
+  }
+
+  /** Checks whether two texts are different numbers or sizes. An empty text differs from none. */
+  private static boolean differ(String one, String other) {
+    try {
+      return (one + other).matches("[0-9.]+")
+          ? Double.parseDouble(one) != Double.parseDouble(other)
+          : Quantities.bytes(one) != Quantities.bytes(other);
+    } catch (IllegalArgumentException emptyOrMalformed) {
+      return false;
+    }
+  }
+
+  /** Removes the modes that Compose ignores, and that would multiply the containers of a test. */
+  private Yaml withoutModes(Yaml service) {
+    Yaml deploy = Tree.get(service, "deploy");
+    if (deploy == null) {
+      return service;
+    }
+    String mode = reading.interpolateQuietly(deploy, "mode");
+    if (mode.startsWith("global")) {
+      deploy =
+          Tree.with(
+              deploy, Tree.scalar(deploy.mark(), mode.replace("global", "replicated")), "mode");
+    }
+    return Tree.with(service, Tree.without(deploy, "endpoint_mode"), "deploy");
   }
 
   private Yaml restart(String name, Yaml service) {
@@ -223,14 +240,12 @@ final class ProjectTranslation {
     Yaml written = Tree.get(service, "depends_on");
     Yaml all = written == null ? service : Tree.with(service, Tree.byName(written), "depends_on");
     for (Yaml link : Tree.items(Tree.get(service, "links"))) {
-      String linked = Tree.text(link).split(":", 2)[0];
-      all = Tree.withDefault(all, Tree.mapping(link.mark()), "depends_on", linked);
+      all = SharedNamespaces.dependingOn(all, Tree.text(link).split(":", 2)[0], link.mark());
     }
     String optional =
         Tree.entries(Tree.get(all, "depends_on")).entrySet().stream()
             .filter(entry -> isOptional(entry.getValue()) && isEnabled(entry.getKey()))
-            .map(entry -> ComposeProject.serviceName(entry.getKey()))
-            .map(other -> reading.options().stackName() + "_" + other)
+            .map(entry -> reading.fullName(entry.getKey()))
             .sorted()
             .collect(Collectors.joining(","));
     if (!optional.isEmpty()) {
@@ -246,7 +261,7 @@ final class ProjectTranslation {
   private @Nullable Yaml dependency(String name, String other, Yaml how) {
     Yaml wanted = services.get(other);
     if (wanted != null && isEnabled(wanted)) {
-      return Tree.without(how, "required", "restart");
+      return how;
     }
     if (!isOptional(how)) {
       new Value(reading, how, "services." + name + ".depends_on." + other)
@@ -287,6 +302,7 @@ final class ProjectTranslation {
         Tree.with(service, networks, "networks"),
         "networks",
         (network, settings) -> {
+          reading.countGenerated(new Value(reading, settings, "services." + name), names.size());
           List<Yaml> all = new ArrayList<>(Tree.items(Tree.get(settings, "aliases")));
           all.addAll(names);
           return Tree.with(settings, Tree.sequence(settings.mark(), all), "aliases");

@@ -1,26 +1,29 @@
 package io.swarm4j.compose;
 
+import io.swarm4j.compose.Project.Need;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.Redactor;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one pass over the compose files of a stack. It holds the options and the variables,
+ * The state of reading the compose files of a stack. It holds the options and the variables,
  * collects errors and warnings, and limits the amount of data that the files may generate. Not
  * thread-safe.
  */
@@ -30,23 +33,28 @@ final class ReadContext {
   private final Map<String, String> variables;
 
   /**
-   * The variables to substitute in each included compose file, keyed by the file name in {@link
-   * Mark#file}. The keys are compared by identity, because the same file can be included twice with
-   * different variables.
+   * The surroundings of each imported compose file, keyed by the file name in {@link Mark#file}.
+   * The keys are compared by identity, because the same file can be included twice with different
+   * variables.
    */
-  private final IdentityHashMap<String, Map<String, String>> included = new IdentityHashMap<>();
+  private final IdentityHashMap<String, Imported> imported = new IdentityHashMap<>();
 
   private final Set<ComposeFault> faults = new LinkedHashSet<>();
   private final Set<String> faultyPaths = new LinkedHashSet<>();
   private final Set<Warning> warnings = new LinkedHashSet<>();
   private final Comparator<Mark> order;
-  private final Map<String, Map<String, String>> hidden = new LinkedHashMap<>();
+  private final NavigableMap<String, Map<String, String>> hidden = new TreeMap<>();
+  private final Set<Project.Key> keys = new LinkedHashSet<>();
+  private final Set<String> folders = new HashSet<>();
+  private final Set<String> omitted = new HashSet<>();
   private long produced;
   private boolean project;
-  private @Nullable DockerTranslation docker;
 
-  /** The number of errors that have become warnings, or null outside of {@link #leniently}. */
-  private @Nullable Integer forgiven;
+  /** Collects the errors during {@link #forEngine}, and is null otherwise. */
+  private @Nullable List<ComposeFault> deferred;
+
+  /** The variables of an imported file, and the folder against which its paths are resolved. */
+  record Imported(Map<String, String> variables, Path folder) {}
 
   /**
    * Creates the state for reading the compose files of one stack.
@@ -80,7 +88,7 @@ final class ReadContext {
   }
 
   /**
-   * Makes this pass interpret the file as {@code docker compose} does, which also defines the
+   * Makes the reader interpret the file as {@code docker compose} does, which also defines the
    * variable {@code COMPOSE_PROJECT_NAME}.
    *
    * @param name the {@code name} at the top level of the file, or an empty string
@@ -91,33 +99,61 @@ final class ReadContext {
         "COMPOSE_PROJECT_NAME", name.isEmpty() ? options.stackName() : interpolateQuietly(name));
   }
 
-  /** Makes this pass read the files for a swarm with {@code docker()}. */
-  void readFor(DockerTranslation translation) {
-    docker = translation;
-  }
-
-  /** Returns the translation of a pass for {@code docker()}, or null for any other pass. */
-  @Nullable DockerTranslation docker() {
-    return docker;
-  }
-
-  /** Returns whether the {@code build} sections are read. */
-  boolean readsBuilds() {
-    return options.containers() || docker != null;
-  }
-
   /**
-   * Runs a step whose errors are reported as warnings, also in strict mode, and returns whether it
-   * had no error.
+   * Reads settings that only a container engine uses. A mistake in them is reported when the stack
+   * is deployed, because it does not matter to a service that runs as a program or is simulated.
+   *
+   * @param need how a deployment treats a mistake
+   * @return the result, or null if the settings have a mistake
    */
-  boolean leniently(Runnable step) {
-    forgiven = 0;
+  <T> @Nullable T forEngine(Need need, Supplier<@Nullable T> reader) {
+    List<ComposeFault> mistakes = new ArrayList<>();
+    deferred = mistakes;
+    T result;
     try {
-      step.run();
-      return Objects.equals(forgiven, 0);
+      result = reader.get();
     } finally {
-      forgiven = null;
+      deferred = null;
     }
+    mistakes.forEach(options.containers() ? this::fault : each -> needs(need, each));
+    return mistakes.isEmpty() ? result : null;
+  }
+
+  /** Records a key whose effect depends on the swarm. A key that never has one is dropped. */
+  void needs(Need need, ComposeFault report) {
+    keys.add(new Project.Key(need, report));
+    if (need == Need.UNSUPPORTED || need == Need.SECURITY || need == Need.COMPOSE) {
+      drop(report);
+    }
+  }
+
+  /** Returns the sources of bind mounts that a deployment creates, to which the caller may add. */
+  Set<String> folders() {
+    return folders;
+  }
+
+  /** Returns the full names of the services that are left out, to which the caller may add. */
+  Set<String> omitted() {
+    return omitted;
+  }
+
+  /** Returns the keys whose effect depends on the swarm, redacted and sorted by position. */
+  List<Project.Key> keys() {
+    return keys.stream()
+        .map(key -> new Project.Key(key.need(), redacted(key.report())))
+        .sorted(Comparator.comparing(key -> key.report().mark(), order))
+        .toList();
+  }
+
+  /** Returns the name that a service of the file has in the swarm. */
+  String fullName(String service) {
+    return options.stackName() + "_" + (project ? ComposeProject.serviceName(service) : service);
+  }
+
+  /** Converts a path to an absolute one, against the folder of the file in which it is written. */
+  Path resolve(Mark place, String path) {
+    Imported file = imported.get(place.file());
+    return files.resolve(file == null ? null : file.folder(), path, variables);
   }
 
   Files files() {
@@ -134,16 +170,16 @@ final class ReadContext {
    * file can have its own variables.
    */
   Map<String, String> variables(Mark place) {
-    return included.getOrDefault(place.file(), variables());
+    Imported file = imported.get(place.file());
+    return file == null ? variables() : file.variables();
   }
 
   /**
-   * Sets the variables that are interpolated in an included compose file. The file is identified by
-   * the identity of the string {@code file}. The variables therefore apply to a {@link Mark} only
-   * if its file name is the same {@code String} instance.
+   * Registers an imported compose file. The settings apply to a {@link Mark} only if its file name
+   * is the same {@code String} instance.
    */
-  void setVariables(String file, Map<String, String> ofFile) {
-    included.put(file, ofFile);
+  void register(String file, Imported surroundings) {
+    imported.put(file, surroundings);
   }
 
   /**
@@ -152,9 +188,8 @@ final class ReadContext {
    * @throws ComposeException if the number of errors has reached {@link Limits#REPORTS}
    */
   void fault(ComposeFault fault) {
-    if (forgiven != null) {
-      forgiven++;
-      warn(fault.mark(), fault.path(), "dropped: " + fault.message());
+    if (deferred != null) {
+      deferred.add(fault);
       return;
     }
     faults.add(fault);
@@ -180,7 +215,7 @@ final class ReadContext {
 
   /** Returns whether unknown and unsupported settings are errors instead of warnings. */
   boolean strict() {
-    return options.strict() && forgiven == null;
+    return options.strict();
   }
 
   /** Returns whether the file is read for the containers of a test, or for {@code SwarmTest}. */
@@ -198,6 +233,17 @@ final class ReadContext {
   }
 
   /**
+   * Reports a setting that the tool of the file's meaning refuses, unless dropping was asked for.
+   */
+  void reject(ComposeFault fault) {
+    if (Boolean.FALSE.equals(options.strictness())) {
+      drop(fault);
+    } else {
+      fault(fault);
+    }
+  }
+
+  /**
    * Counts data that was generated while reading the compose file, for example by expanding a
    * variable or a port range.
    *
@@ -207,11 +253,15 @@ final class ReadContext {
   void countGenerated(Value at, long objects) {
     produced += objects;
     if (produced > Limits.PRODUCED) {
+      deferred = null;
       at.fault(
           Code.INVALID,
           "",
-          "the file expands to too much data; use fewer or smaller variables, port ranges and"
-              + " referenced files");
+          "the file expands to too much data, which is more than "
+              + Limits.PRODUCED
+              + " characters if each value counts as "
+              + Limits.PER_OBJECT
+              + "; use fewer or smaller services, variables, port ranges and referenced files");
       throw exception();
     }
   }
@@ -241,6 +291,7 @@ final class ReadContext {
       }
       return text;
     } catch (Interpolation.LimitException tooLong) {
+      deferred = null;
       at.fault(Code.INVALID, "", String.valueOf(tooLong.getMessage()));
       throw exception();
     } catch (IllegalArgumentException malformed) {
@@ -257,8 +308,7 @@ final class ReadContext {
    */
   private String whereValuesComeFrom() {
     return options.environment().isEmpty() && !options.selfContained()
-        ? " (values come from ComposeOptions.environment and the file .env; to use those of this"
-            + " process, pass System.getenv())"
+        ? " (values come from ComposeOptions.environment and the file .env; to use those of this process, pass System.getenv())"
         : "";
   }
 
@@ -286,11 +336,18 @@ final class ReadContext {
    */
   private Redactor redactor(String path) {
     Map<String, String> values = new TreeMap<>();
-    hidden.forEach((key, used) -> {
-      if (isWithin(key, path) || isWithin(path, key)) {
-        values.putAll(used);
+    for (int end = 1; end < path.length(); end++) {
+      if (path.charAt(end) == '.' || path.charAt(end) == '[') {
+        values.putAll(hidden.getOrDefault(path.substring(0, end), Map.of()));
       }
-    });
+    }
+    hidden
+        .subMap(path, path + Character.MAX_VALUE)
+        .forEach((key, used) -> {
+          if (isWithin(key, path)) {
+            values.putAll(used);
+          }
+        });
     Redactor redactor = new Redactor();
     values.forEach((name, value) -> redactor.hide("variable " + name, value));
     return redactor;
@@ -317,8 +374,7 @@ final class ReadContext {
     warn(
         at.mark(),
         at.path(),
-        "a dollar sign that does not start a variable is kept as it is; write $$ for a literal"
-            + " dollar sign");
+        "a dollar sign that does not start a variable is kept as it is; write $$ for a literal dollar sign");
   }
 
   /**
@@ -341,7 +397,7 @@ final class ReadContext {
   private String interpolateQuietly(String raw, Map<String, String> values) {
     if (produced > Limits.PRODUCED) {
       // Does not substitute the variables, because the compose file has already expanded beyond the
-      // size limit. The next call of spend() reports the error.
+      // size limit. The next call of countGenerated reports the error.
       return raw;
     }
     try {

@@ -1,11 +1,13 @@
 package io.swarm4j.compose;
 
+import static io.swarm4j.compose.Vocabulary.Treatment.APPLIED;
+import static io.swarm4j.compose.Vocabulary.Treatment.REFUSED;
+
 import io.swarm4j.model.GenericResource;
 import io.swarm4j.model.ResourceRequirements;
 import io.swarm4j.model.Resources;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,16 +15,20 @@ import org.jspecify.annotations.Nullable;
  * service.
  */
 final class ResourceReader {
-  static final Vocabulary LIMITS = Vocabulary.of("cpus", "memory", "pids");
+  static final Vocabulary LIMITS = Vocabulary.of("cpus memory pids");
   static final Vocabulary RESERVATIONS =
-      Vocabulary.of("cpus", "memory", "generic_resources")
-          .refuse("devices", "devices cannot be reserved with this key: use generic_resources");
+      Vocabulary.of("cpus memory generic_resources")
+          .treat(
+              REFUSED,
+              APPLIED,
+              "devices",
+              "devices cannot be reserved with this key: use generic_resources");
   static final Vocabulary KEYS =
-      Vocabulary.of("limits", "reservations")
+      Vocabulary.of("limits reservations")
           .section("limits", LIMITS)
           .section("reservations", RESERVATIONS);
   static final Vocabulary GENERIC = Vocabulary.of("discrete_resource_spec");
-  static final Vocabulary DISCRETE = Vocabulary.of("kind", "value");
+  static final Vocabulary DISCRETE = Vocabulary.of("kind value");
 
   private ResourceReader() {}
 
@@ -31,8 +37,10 @@ final class ResourceReader {
     long memory = plain.limits() == null ? 0 : plain.limits().memoryBytes();
     return plain.withSwap(
         service.map(
-            "memswap_limit", value -> value.parseOrDrop(text -> swapBytes(value, text, memory))),
-        service.map("mem_swappiness", value -> value.parseOrDrop(ResourceReader::swappiness)));
+            "memswap_limit",
+            value -> value.parse(text -> swapBytes(value, text, memory), value::reject)),
+        service.map(
+            "mem_swappiness", value -> value.parse(ResourceReader::swappiness, value::reject)));
   }
 
   private static int swappiness(String text) {
@@ -55,8 +63,7 @@ final class ResourceReader {
           "needs a memory limit: set deploy.resources.limits.memory");
     } else if (total > 0 && total < memory) {
       throw new IllegalArgumentException(
-          "is below the memory limit; memswap_limit counts memory and swap together, so write at"
-              + " least the memory limit, or -1 for unlimited swap");
+          "is below the memory limit; memswap_limit counts memory and swap together, so write at least the memory limit, or -1 for unlimited swap");
     }
     return total < 0 ? total : total - memory;
   }
@@ -71,8 +78,17 @@ final class ResourceReader {
     Resources most = fields.has("limits") ? amount(limits, List.of()) : null;
     Resources least =
         fields.has("reservations") ? amount(reservations, generic(reservations)) : null;
-    long pids =
-        Optional.ofNullable(limits.map("pids", value -> value.count(Integer.MAX_VALUE))).orElse(0);
+    if (deploy.section().reading().isProject()
+        && most != null
+        && least != null
+        && most.nanoCpus() > 0) {
+      // Compose ignores reserved processors, so it accepts more of them than the limit allows.
+      least =
+          new Resources(
+              Math.min(least.nanoCpus(), most.nanoCpus()), least.memoryBytes(), least.generic());
+    }
+    Resources reserved = least;
+    long pids = limits.map("pids", Value::count, 0);
     Origins origins =
         Origins.at(fields.section())
             .put("limits.nanoCpus", limits, "cpus")
@@ -80,18 +96,13 @@ final class ResourceReader {
             .put("reservations.nanoCpus", reservations, "cpus")
             .put("reservations.memoryBytes", reservations, "memory");
     ResourceRequirements requirements =
-        fields
-            .section()
-            .reading()
-            .build(origins, () -> new ResourceRequirements(most, least, pids));
+        origins.build(() -> new ResourceRequirements(most, reserved, pids));
     return requirements == null ? ResourceRequirements.NONE : requirements;
   }
 
   private static Resources amount(ComposeFields fields, List<GenericResource> generic) {
-    long cpus =
-        Optional.ofNullable(fields.map("cpus", value -> value.parse(Quantities::nanoCpus)))
-            .orElse(0L);
-    long memory = Optional.ofNullable(fields.map("memory", Value::bytes)).orElse(0L);
+    long cpus = fields.map("cpus", value -> value.parse(Quantities::nanoCpus), 0L);
+    long memory = fields.map("memory", Value::bytes, 0L);
     return new Resources(cpus, memory, generic);
   }
 
@@ -107,15 +118,14 @@ final class ResourceReader {
       String kind = discrete.required("kind", "write a name such as gpu");
       discrete.required("value", "write the number of units to reserve");
       Long value = discrete.map("value", Value::integer);
-      GenericResource resource = kind == null || value == null ? null : one(item, kind, value);
+      GenericResource resource =
+          kind == null || value == null
+              ? null
+              : item.build(() -> new GenericResource.Discrete(kind, value));
       if (resource != null) {
         resources.add(resource);
       }
     }
     return resources;
-  }
-
-  private static @Nullable GenericResource one(Value item, String kind, long value) {
-    return item.reading().build(Origins.at(item), () -> new GenericResource.Discrete(kind, value));
   }
 }

@@ -10,14 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads Swarm4J's additional placement rules of a service from {@code deploy.x-swarm4j} and from
  * the service's labels.
  */
 final class RuleReader {
-  static final Vocabulary KEYS = Vocabulary.of("near", "apart", "topology", "prefer", "priority");
+  static final Vocabulary KEYS = Vocabulary.of("near apart topology prefer priority").extension();
 
   private final ComposeFields deploy;
   private final UnaryOperator<String> fullName;
@@ -40,15 +39,9 @@ final class RuleReader {
     add(affinities, rules, "apart", text -> affinity(Kind.APART, text));
     add(topology, rules, "topology", TopologyLimit::parse);
     add(softConstraints, rules, "prefer", SoftConstraint::parse);
-    Integer written = rules.map("priority", RuleReader::priority);
-    priority = written == null ? 0 : written;
-  }
-
-  private static @Nullable Integer priority(Value value) {
-    String text = value.text();
-    return text == null
-        ? null
-        : value.reading().build(Origins.at(value), () -> PlacementLabels.priority(text));
+    priority =
+        rules.map(
+            "priority", value -> value.build((String text) -> PlacementLabels.priority(text)), 0);
   }
 
   private Affinity affinity(Kind kind, String text) {
@@ -59,9 +52,7 @@ final class RuleReader {
   private static <T> void add(
       List<Placed<T>> rules, ComposeFields section, String key, Function<String, T> parser) {
     for (Value item : section.list(key)) {
-      String text = item.text();
-      T rule =
-          text == null ? null : item.reading().build(Origins.at(item), () -> parser.apply(text));
+      T rule = item.build(parser);
       if (rule != null) {
         rules.add(new Placed<>(rule, item));
       }
@@ -78,27 +69,19 @@ final class RuleReader {
             .putAll("affinities", Placed.places(affinities))
             .putAll("topology", Placed.places(topology));
     Placement ruled =
-        deploy
-            .section()
-            .reading()
-            .build(
-                origins,
-                () ->
-                    placement.with(changed ->
-                        changed
-                            .affinities(Placed.specs(affinities))
-                            .topology(Placed.specs(topology))
-                            .wishes(Placed.specs(softConstraints))
-                            .priority(priority)));
+        origins.build(() ->
+            placement.with(changed ->
+                changed
+                    .affinities(Placed.specs(affinities))
+                    .topology(Placed.specs(topology))
+                    .wishes(Placed.specs(softConstraints))
+                    .priority(priority)));
     Placement known = ruled == null ? placement : ruled;
     Placement labelled =
         deploy.has("labels")
             ? deploy
-                .section()
-                .reading()
-                .build(
-                    Origins.at(deploy.at("labels")),
-                    () -> PlacementLabels.read(known, Definition.labels(deploy)))
+                .at("labels")
+                .build(() -> PlacementLabels.read(known, Definition.labels(deploy)))
             : known;
     return labelled == null ? known : labelled;
   }

@@ -1,11 +1,16 @@
 package io.swarm4j.compose;
 
+import static io.swarm4j.compose.Vocabulary.Treatment.READ;
+import static io.swarm4j.compose.Vocabulary.Treatment.REFUSED;
+
+import io.swarm4j.compose.Project.Need;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Dependency;
 import io.swarm4j.model.Dependency.DependencyCondition;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.Fault.Code;
+import io.swarm4j.model.Ip;
 import io.swarm4j.model.Names;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.PlacementLabels;
@@ -21,10 +26,12 @@ import io.swarm4j.model.internal.NameSuggestions;
 import io.swarm4j.model.internal.ReleaseLabels;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,13 +39,13 @@ import org.jspecify.annotations.Nullable;
  * dependencies between them.
  */
 final class ServiceReader {
-  static final Vocabulary LOGGING = Vocabulary.of("driver", "options");
+  static final Vocabulary LOGGING = Vocabulary.of("driver options");
 
   /**
    * A placeholder for an invalid name or image, which lets validation continue with the rest of the
    * service. The placeholder is never deployed.
    */
-  private static final String REFUSED = "refused";
+  private static final String INVALID = "refused";
 
   /**
    * The label that makes tasks resolvable by name before they are healthy, as containers are under
@@ -60,8 +67,12 @@ final class ServiceReader {
 
   static final Vocabulary DEPENDENCY =
       Vocabulary.of("condition", STOP_IN_REVERSE)
-          .refuse("restart", "dependents are not restarted in swarm mode; remove the key")
-          .refuse("required", "a dependency is always required; remove the key");
+          .treat(
+              REFUSED,
+              READ,
+              "restart",
+              "dependents are not restarted in swarm mode; remove the key")
+          .treat(REFUSED, READ, "required", "a dependency is always required; remove the key");
   static final Vocabulary KEYS = ServiceKeys.vocabulary();
   private static final Map<String, DependencyCondition> CONDITIONS =
       Map.of(
@@ -74,6 +85,9 @@ final class ServiceReader {
   private final List<String> refused = new ArrayList<>();
   private final ContainerReader containers;
   private final AttachmentReader attachments;
+  private final BuildReader builds;
+  private final Map<String, Project.Image> images = new HashMap<>();
+  private final Map<String, Set<String>> restartsWith = new HashMap<>();
 
   /**
    * Creates a reader for the services of one compose file.
@@ -84,11 +98,28 @@ final class ServiceReader {
     this.names = names;
     containers = new ContainerReader(definitions);
     attachments = new AttachmentReader(definitions);
+    builds = new BuildReader(definitions, names);
   }
 
   /** Returns the dependencies between the services that have been read so far. */
   StartOrder startOrder() {
     return startOrder;
+  }
+
+  /** Returns what the services that have been read so far say beyond their specs. */
+  Project project(ReadContext reading) {
+    // A file whose meaning was chosen has accepted that docker stack deploy ignores some keys.
+    List<Project.Key> keys =
+        reading.keys().stream()
+            .filter(key -> key.need() != Need.COMPOSE || !reading.options().hasMeaning())
+            .toList();
+    return new Project(
+        images,
+        reading.folders(),
+        reading.omitted(),
+        restartsWith,
+        keys,
+        reading.options().strictness());
   }
 
   /** Returns the full names of the services for which {@link #read} has returned null. */
@@ -101,6 +132,7 @@ final class ServiceReader {
    * if the errors leave no usable spec.
    */
   @Nullable ServiceSpec read(Value section, String shortName) {
+    section.reading().countGenerated(section, Limits.PER_SERVICE);
     ComposeFields service = ComposeFields.of(section, KEYS);
     ServiceSpec spec = section.isMapping() ? spec(section, service, shortName) : null;
     if (spec == null) {
@@ -111,7 +143,12 @@ final class ServiceReader {
 
   private @Nullable ServiceSpec spec(Value section, ComposeFields service, String shortName) {
     String name = prefixed(section, shortName);
-    boolean named = isName(section, name);
+    boolean named =
+        section.build(() -> {
+          Names.dnsLabel(Check.of("ServiceSpec"), name, "name").orThrow();
+          return name;
+        })
+            != null;
     ComposeFields deploy = service.optionalChild("deploy", DeployReader.KEYS);
     ServiceMode mode = DeployReader.mode(deploy);
     RuleReader rules =
@@ -122,6 +159,10 @@ final class ServiceReader {
     labels.put(Stack.IMAGE_LABEL, task.container().image());
     if (section.reading().isProject()) {
       labels.putIfAbsent(NAMED_MEMBERS, "started");
+      if (section.reading().options().containers()
+          && Tree.get(section.node(), ProgramReader.KEY) == null) {
+        labels.put(ComposeProject.CONTAINER_LABEL, "");
+      }
       labels.put(
           ComposeProject.LABEL,
           deploy.has("restart_policy")
@@ -130,19 +171,14 @@ final class ServiceReader {
     }
     ServiceSpecBuilder builder =
         ServiceSpec.builder()
-            .name(named ? name : REFUSED)
+            .name(named ? name : INVALID)
             .labels(labels)
             .mode(mode)
             .endpoint(endpoint(service, deploy));
     deploy.ifPresent("update_config", DeployReader::update, builder::update);
     deploy.ifPresent(
         "labels",
-        value ->
-            value
-                .reading()
-                .build(
-                    Origins.at(value),
-                    () -> ReleaseLabels.read(builder.update(), Definition.labels(deploy))),
+        value -> value.build(() -> ReleaseLabels.read(builder.update(), Definition.labels(deploy))),
         builder::update);
     deploy.ifPresent("rollback_config", DeployReader::rollback, builder::rollback);
     deploy.ifPresent(
@@ -159,7 +195,7 @@ final class ServiceReader {
                 () ->
                     deploy.child("placement", DeployReader.PLACEMENT).at("max_replicas_per_node"));
     rules.locate(origins);
-    ServiceSpec spec = section.reading().build(origins, () -> builder.task(task).build());
+    ServiceSpec spec = origins.build(() -> builder.task(task).build());
     return named && !section.reading().isFaulty(deploy.at("mode").path()) ? spec : null;
   }
 
@@ -170,7 +206,17 @@ final class ServiceReader {
       ServiceMode mode,
       RuleReader rules) {
     ContainerSpec container = containers.read(service);
-    List<Placed<NetworkAttachmentSpec>> networks = attachments.read(service, shortName, mode);
+    Map<String, List<Ip>> addresses = new TreeMap<>();
+    List<Placed<NetworkAttachmentSpec>> networks =
+        attachments.read(service, shortName, mode, addresses);
+    if (container != null && service.section().reading().isProject()) {
+      container = new EngineReader(service, names).addTo(container, addresses);
+      Project.Image image = builds.read(service);
+      if (image != null) {
+        images.put(prefixed(service.section(), shortName), image);
+        container = container.withPull(image.mayPull() ? null : false);
+      }
+    }
     List<Placed<Dependency>> dependencies = dependencies(service, shortName);
     TaskSpecBuilder builder =
         TaskSpec.builder()
@@ -191,32 +237,18 @@ final class ServiceReader {
         Origins.at(service.section())
             .putAll("networks", Placed.places(networks))
             .putAll("dependsOn", Placed.places(dependencies));
-    builder.container(container == null ? ContainerSpec.of(REFUSED) : container);
-    TaskSpec task = service.section().reading().build(origins, builder::build);
-    return task == null ? TaskSpec.of(REFUSED) : task;
-  }
-
-  private static boolean isName(Value section, String name) {
-    Boolean valid =
-        section
-            .reading()
-            .build(
-                Origins.at(section),
-                () -> {
-                  Names.dnsLabel(Check.of("ServiceSpec"), name, "name").orThrow();
-                  return true;
-                });
-    return Boolean.TRUE.equals(valid);
+    builder.container(container == null ? ContainerSpec.of(INVALID) : container);
+    TaskSpec task = origins.build(builder::build);
+    return task == null ? TaskSpec.of(INVALID) : task;
   }
 
   private static String prefixed(Value at, String shortName) {
-    return at.reading().options().stackName() + "_" + shortName;
+    return at.reading().fullName(shortName);
   }
 
   private static TaskSpec.LogDriver logging(Value section) {
     ComposeFields fields = ComposeFields.of(section, LOGGING);
-    return new TaskSpec.LogDriver(
-        Optional.ofNullable(fields.text("driver")).orElse(""), fields.textMap("options"));
+    return new TaskSpec.LogDriver(fields.text("driver", ""), fields.textMap("options"));
   }
 
   private static EndpointSpec endpoint(ComposeFields service, ComposeFields deploy) {
@@ -227,11 +259,7 @@ final class ServiceReader {
     List<Value> fixed =
         ports.stream().filter(port -> port.spec().published() != 0).map(Placed::at).toList();
     Origins origins = Origins.at(service.at("ports")).putAll("ports", fixed);
-    EndpointSpec endpoint =
-        service
-            .section()
-            .reading()
-            .build(origins, () -> new EndpointSpec(mode, Placed.specs(ports)));
+    EndpointSpec endpoint = origins.build(() -> new EndpointSpec(mode, Placed.specs(ports)));
     return endpoint == null ? EndpointSpec.NONE : endpoint;
   }
 
@@ -246,12 +274,12 @@ final class ServiceReader {
             NameSuggestions.of(name, names)
                 .map(near -> "; did you mean '" + near + "'?")
                 .orElse("");
-        at.drop(
+        at.rejectInProject(
             Code.UNKNOWN_REFERENCE,
             name,
             "service '" + Value.shorten(name) + "' is not defined in this file" + meant);
       } else if (name.equals(shortName)) {
-        at.drop(
+        at.rejectInProject(
             Code.CONTRADICTION, name, "a service cannot wait for itself; remove this dependency");
       } else {
         startOrder.add(shortName, name, service.at("depends_on"));
@@ -259,7 +287,7 @@ final class ServiceReader {
         dependencies.add(
             new Placed<>(
                 longForm
-                    ? dependency(target, at)
+                    ? dependency(prefixed(at, shortName), target, at)
                     : new Dependency(target, DependencyCondition.STARTED, false),
                 at));
       }
@@ -267,12 +295,13 @@ final class ServiceReader {
     return dependencies;
   }
 
-  private static Dependency dependency(String service, Value at) {
+  private Dependency dependency(String dependent, String service, Value at) {
     ComposeFields fields = ComposeFields.optional(at, DEPENDENCY);
+    if (fields.bool("restart")) {
+      restartsWith.computeIfAbsent(dependent, _ -> new TreeSet<>()).add(service);
+    }
     DependencyCondition condition =
-        Optional.ofNullable(
-                fields.<DependencyCondition>map("condition", value -> value.oneOf(CONDITIONS)))
-            .orElse(DependencyCondition.STARTED);
+        fields.map("condition", value -> value.oneOf(CONDITIONS), DependencyCondition.STARTED);
     return new Dependency(service, condition, fields.bool(STOP_IN_REVERSE));
   }
 }

@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -75,10 +76,8 @@ final class ServiceSelection {
 
   private static List<String> dependencies(@Nullable Yaml service, ReadContext reading) {
     List<String> names = names(Tree.get(service, "depends_on"), reading);
-    for (String key : List.of("links", "volumes_from")) {
-      names(Tree.get(service, key), reading).forEach(name -> names.add(name.split(":", 2)[0]));
-    }
-    names.add(SharedNamespaces.networkOwner(service, reading));
+    names(Tree.get(service, "links"), reading).forEach(name -> names.add(name.split(":", 2)[0]));
+    names.addAll(SharedNamespaces.owners(service, reading));
     return names;
   }
 
@@ -124,13 +123,16 @@ final class ServiceSelection {
     return result;
   }
 
-  static boolean lacksContent(Yaml payload, ReadContext reading) {
+  private static boolean lacksContent(Yaml payload, ReadContext reading) {
     String variable = reading.interpolateQuietly(payload, "environment");
     String file = reading.interpolateQuietly(payload, "file");
     try {
       return file.isEmpty()
           ? !variable.isEmpty() && !reading.variables(payload.mark()).containsKey(variable)
-          : !reading.files().resolve(file, reading.variables()).toFile().isFile();
+          : !reading
+              .resolve(Objects.requireNonNull(Tree.get(payload, "file")).mark(), file)
+              .toFile()
+              .isFile();
     } catch (IllegalArgumentException noPath) {
       // Keeps this secret or config in the compose file, so that PayloadReader reports its
       // malformed path later.

@@ -1,148 +1,116 @@
 package io.swarm4j.compose;
 
-import io.swarm4j.internal.EngineLabels;
+import io.swarm4j.compose.Project.Need;
+import io.swarm4j.model.EngineOptions;
 import io.swarm4j.model.Fault.Code;
-import io.swarm4j.model.internal.ComposeProject;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates the keys with which a service of a Compose project uses the network or the volumes of
- * another service: {@code network_mode: service:NAME} and {@code volumes_from}.
- *
- * <p>Tasks cannot share a network stack. A sidecar therefore joins the networks of the other
- * service, and {@code localhost} in its command and variables is replaced by that service's name.
+ * Gives a service of a Compose project what follows from its use of other services' namespaces or
+ * volumes. It depends on those services, joins the networks of the one whose network it shares, and
+ * gets the named volumes and bind mounts of {@code volumes_from}.
  */
 record SharedNamespaces(Map<String, Yaml> services, ReadContext reading) {
-  private static final String SERVICE = "service:";
-  private static final String NETWORK_MODE = "network_mode";
-  private static final String VOLUMES_FROM = "volumes_from";
 
-  /**
-   * Returns the NAME in a service's {@code network_mode: service:NAME}, or an empty string if the
-   * service has no such setting.
-   */
-  static String networkOwner(@Nullable Yaml service, ReadContext reading) {
-    String mode = reading.interpolateQuietly(service, NETWORK_MODE);
-    return mode.startsWith(SERVICE) ? mode.substring(SERVICE.length()) : "";
+  /** Returns the names of the services whose namespaces or volumes a service uses. */
+  static List<String> owners(@Nullable Yaml service, ReadContext reading) {
+    return Stream.concat(
+            Stream.of("network_mode", "ipc", "pid")
+                .map(key -> EngineOptions.serviceOf(reading.interpolateQuietly(service, key)))
+                .filter(Objects::nonNull),
+            Tree.items(Tree.get(service, "volumes_from")).stream()
+                .map(item -> reading.interpolateQuietly(item).split(":", 2)[0]))
+        .toList();
   }
 
   Yaml translate(String name, Yaml service) {
-    return volumes(name, network(name, service));
-  }
-
-  private Yaml network(String name, Yaml service) {
-    Yaml key = Tree.get(service, NETWORK_MODE);
-    String owner = networkOwner(service, reading);
-    if (key == null || !services.containsKey(owner)) {
-      // Leaves the service unchanged. An unusable network_mode is reported later, when the service
-      // is read.
-      return service;
+    Yaml own = Tree.get(service, "networks");
+    if (own != null
+        && !Tree.entries(Tree.byName(own)).isEmpty()
+        && !reading.interpolateQuietly(service, "network_mode").isEmpty()) {
+      new Value(reading, own, "services." + name + ".networks")
+          .reject(
+              Code.CONTRADICTION,
+              "",
+              "networks cannot be combined with network_mode; remove one of them");
     }
-    Mark at = key.mark();
-    reading.warn(
-        at,
-        "services." + name + "." + NETWORK_MODE,
-        "localhost in the command, the variables and the mounted scripts of this service means "
-            + owner
-            + ", but the service keeps an address of its own; pass the host to a program that"
-            + " calls localhost by default, and reach this service as "
-            + name);
-    Yaml sidecar = dependingOn(Tree.without(service, NETWORK_MODE), owner, at);
-    Yaml networks = Tree.get(services.get(owner), "networks");
+    Yaml result = service;
+    for (String owner : owners(service, reading)) {
+      result = services.containsKey(owner) ? dependingOn(result, owner, service.mark()) : result;
+    }
+    String owner = EngineOptions.serviceOf(reading.interpolateQuietly(service, "network_mode"));
+    Yaml networks = owner == null ? null : Tree.get(services.get(owner), "networks");
     if (networks != null) {
-      sidecar = Tree.with(sidecar, Tree.byName(networks), "networks");
-      sidecar = Tree.withEach(sidecar, "networks", (network, settings) -> Tree.mapping(at));
+      count(name, service, Tree.entries(Tree.byName(networks)).size());
+      result =
+          Tree.withEach(
+              Tree.with(result, Tree.byName(networks), "networks"),
+              "networks",
+              (_, _) -> Tree.mapping(service.mark()));
     }
-    for (String texts : List.of("entrypoint", "command", "environment")) {
-      Yaml written = Tree.get(sidecar, texts);
-      sidecar = written == null ? sidecar : Tree.with(sidecar, calling(owner, written), texts);
-    }
-    Yaml variable =
-        Tree.with(Tree.mapping(at), Tree.scalar(at, owner), ComposeProject.NETWORK_HOST);
-    Yaml written = Tree.get(sidecar, "environment");
-    return Tree.with(
-        sidecar,
-        written == null
-            ? variable
-            : new YamlMerge(reading::interpolateQuietly, true).merge(variable, written),
-        "environment");
+    return volumes(name, result);
   }
 
-  /**
-   * Replaces {@code localhost} and {@code 127.0.0.1} with the service name {@code owner} in all
-   * scalar values of a YAML tree.
-   */
-  private static Yaml calling(String owner, Yaml node) {
-    if (node instanceof Yaml.Scalar text) {
-      return new Yaml.Scalar(
-          text.mark(), ComposeProject.withLocalhostAs(owner, text.text()), text.plain());
-    } else if (node instanceof Yaml.Sequence list) {
-      return Tree.sequence(
-          list.mark(), list.items().stream().map(item -> calling(owner, item)).toList());
-    }
-    Yaml mapping = node;
-    for (Map.Entry<String, Yaml> entry : Tree.entries(node).entrySet()) {
-      mapping = Tree.with(mapping, calling(owner, entry.getValue()), entry.getKey());
-    }
-    return mapping;
+  private void count(String name, Yaml service, int copies) {
+    reading.countGenerated(
+        new Value(reading, service, "services." + name), copies * Limits.PER_OBJECT);
   }
 
-  private Yaml volumes(String name, Yaml service) {
-    Yaml result = Tree.without(service, VOLUMES_FROM);
-    Map<String, Yaml> byTarget = new LinkedHashMap<>();
-    // The runtime shares anonymous volumes between containers, because only it knows those of the
-    // images.
-    List<String> containers = new ArrayList<>();
-    for (Yaml item : Tree.items(Tree.get(service, VOLUMES_FROM))) {
-      Value at = new Value(reading, item, "services." + name + "." + VOLUMES_FROM);
-      String[] parts = reading.interpolateQuietly(item).split(":", 2);
-      if (!services.containsKey(parts[0])) {
-        at.drop(Code.UNSUPPORTED, parts[0], "volumes_from must name a service of this project");
-        continue;
-      }
-      result = dependingOn(result, parts[0], item.mark());
-      boolean readOnly = parts.length > 1 && parts[1].equals("ro");
-      boolean onEngine = isContainer(service) && isContainer(services.get(parts[0]));
-      if (onEngine) {
-        String owner = reading.options().stackName() + "_" + ComposeProject.serviceName(parts[0]);
-        containers.add(readOnly ? owner + ":ro" : owner);
-      }
-      for (Yaml mount : Tree.items(Tree.get(services.get(parts[0]), "volumes"))) {
-        List<String> source = sourceAndTarget(mount);
-        if (!source.get(0).isEmpty()) {
-          byTarget.put(source.get(1), readOnly ? readOnly(mount, source) : mount);
-        } else if (!onEngine) {
-          at.drop(
-              Code.UNSUPPORTED,
-              source.get(1),
-              "the anonymous volume at " + source.get(1) + " cannot be shared; give it a name");
+  /** Returns the entries of {@code volumes_from}, each after those of the service that it names. */
+  private List<Yaml> volumeSources(String name, Yaml service) {
+    List<Yaml> pending = new ArrayList<>(Tree.items(Tree.get(service, "volumes_from")));
+    List<Yaml> found = new ArrayList<>();
+    Set<String> seen = new HashSet<>(Set.of(name));
+    while (!pending.isEmpty()) {
+      Yaml item = pending.removeLast();
+      String entry = reading.interpolateQuietly(item);
+      String owner = entry.split(":", 2)[0];
+      if (seen.add(owner)) {
+        found.add(item);
+        for (Yaml further : Tree.items(Tree.get(services.get(owner), "volumes_from"))) {
+          count(name, service, 1);
+          String source = reading.interpolateQuietly(further).split(":", 2)[0];
+          pending.add(entry.endsWith(":ro") ? Tree.scalar(item.mark(), source + ":ro") : further);
         }
       }
     }
-    if (!containers.isEmpty()) {
-      result =
-          Tree.withLabel(
-              result,
-              EngineLabels.PREFIX + VOLUMES_FROM,
-              String.join(",", containers),
-              "deploy",
-              "labels");
+    return found.reversed();
+  }
+
+  private Yaml volumes(String name, Yaml service) {
+    Map<String, Yaml> byTarget = new LinkedHashMap<>();
+    for (Yaml item : volumeSources(name, service)) {
+      String[] parts = reading.interpolateQuietly(item).split(":", 2);
+      boolean readOnly = parts.length > 1 && parts[1].equals("ro");
+      for (Yaml mount : Tree.items(Tree.get(services.get(parts[0]), "volumes"))) {
+        count(name, service, 1);
+        List<String> source = sourceAndTarget(mount);
+        if (source.get(0).isEmpty()) {
+          byTarget.remove(source.get(1));
+          new Value(reading, item, "services." + name + ".volumes_from")
+              .needs(
+                  Need.ONE_ENGINE,
+                  "the anonymous volume at " + source.get(1) + " cannot be shared; give it a name");
+        } else {
+          byTarget.put(source.get(1), readOnly ? readOnly(mount, source) : mount);
+        }
+      }
     }
     if (byTarget.isEmpty()) {
-      return result;
+      return service;
     }
     List<Yaml> mounts = new ArrayList<>(Tree.items(Tree.get(service, "volumes")));
     mounts.forEach(own -> byTarget.remove(sourceAndTarget(own).get(1)));
     mounts.addAll(byTarget.values());
-    return Tree.with(result, Tree.sequence(service.mark(), mounts), "volumes");
-  }
-
-  private boolean isContainer(@Nullable Yaml service) {
-    return reading.options().containers() && !ContainerTranslation.isProgram(service);
+    return Tree.with(service, Tree.sequence(service.mark(), mounts), "volumes");
   }
 
   private List<String> sourceAndTarget(Yaml mount) {

@@ -22,6 +22,7 @@ import java.util.List;
  * @param externals the external networks, secrets and configs that the services use, which must
  *     already exist
  * @param warnings the warnings about the file, sorted by position
+ * @param project what the file says beyond the specs, such as builds. Since 0.13.0
  */
 public record Stack(
     String name,
@@ -30,7 +31,8 @@ public record Stack(
     List<SecretSpec> secrets,
     List<ConfigSpec> configs,
     List<ExternalReference> externals,
-    List<Warning> warnings) {
+    List<Warning> warnings,
+    Project project) {
 
   /**
    * The label whose value is the name of the stack that owns an object. Docker uses the same label.
@@ -50,6 +52,27 @@ public record Stack(
     configs = List.copyOf(configs);
     externals = List.copyOf(externals);
     warnings = List.copyOf(warnings);
+  }
+
+  /** Creates a stack that builds no image and creates no folder. */
+  public Stack(
+      String name,
+      List<ServiceSpec> services,
+      List<NetworkSpec> networks,
+      List<SecretSpec> secrets,
+      List<ConfigSpec> configs,
+      List<ExternalReference> externals,
+      List<Warning> warnings) {
+    this(name, services, networks, secrets, configs, externals, warnings, Project.NONE);
+  }
+
+  /**
+   * Returns a copy of this stack with other specs for its services.
+   *
+   * @since 0.13.0
+   */
+  public Stack withServices(List<ServiceSpec> specs) {
+    return new Stack(name, specs, networks, secrets, configs, externals, warnings, project);
   }
 
   /** Returns the names of the external objects of the given kind, in the order of the file. */

@@ -1,5 +1,9 @@
 package io.swarm4j.compose;
 
+import static io.swarm4j.compose.Vocabulary.Treatment.IGNORED;
+import static io.swarm4j.compose.Vocabulary.Treatment.READ;
+import static io.swarm4j.compose.Vocabulary.Treatment.REFUSED;
+
 import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.ServiceSpec;
@@ -16,15 +20,13 @@ import java.util.Set;
 final class StackReader {
   private static final String NEWEST = "3.13";
   private static final String BUNDLE =
-      "the key is for distributed application bundles (DAB), which are not supported; write a"
-          + " compose file, whose keys are in lower case";
+      "the key is for distributed application bundles (DAB), which are not supported; write a compose file, whose keys are in lower case";
   static final Vocabulary KEYS =
-      Vocabulary.of("version", "services", "networks", "volumes", "secrets", "configs")
-          .refuse("name", "a stack gets its name when you deploy it; remove the key")
-          .refuse("include", "include is not supported; use one file for each stack")
-          .unsupported("models")
-          .refuse("Version", BUNDLE)
-          .refuse("Services", BUNDLE);
+      Vocabulary.of("version services networks volumes secrets configs")
+          .treat(REFUSED, READ, "name", "a stack gets its name when you deploy it; remove the key")
+          .treat(REFUSED, READ, "include", "include is not supported; use one file for each stack")
+          .treat(REFUSED, IGNORED, "models", "models is not supported in a swarm; remove the key")
+          .treat(REFUSED, REFUSED, "Version Services", BUNDLE);
 
   private StackReader() {}
 
@@ -67,7 +69,8 @@ final class StackReader {
                 .filter(Objects::nonNull)
                 .toList(),
             externals(definitions),
-            reading.warnings());
+            reading.warnings(),
+            reader.project(reading));
     if (reading.faultCount() > 0) {
       throw reading.exception(stack, reader.refused());
     }
@@ -85,8 +88,8 @@ final class StackReader {
                   + Value.shorten(version)
                   + " is not supported; write \"3\" to \""
                   + NEWEST
-                  + "\" or remove the key, and move settings of version 2 such as mem_limit to"
-                  + " deploy");
+                  + "\" or remove the key, and move settings of version 2 such as mem_limit to deploy"
+                  + ServiceKeys.OR_COMPOSE);
     }
   }
 

@@ -104,7 +104,7 @@ final class StartOrder {
       List<String> cycle = DependencyCycle.from(start, dependencies, done);
       if (!cycle.isEmpty()) {
         place(cycle.get(0))
-            .drop(
+            .rejectInProject(
                 Code.CONTRADICTION,
                 "",
                 "services wait for each other: "

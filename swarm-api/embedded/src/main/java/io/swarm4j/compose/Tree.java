@@ -98,13 +98,6 @@ final class Tree {
     return with(node, with(labels, scalar(node.mark(), literal), name), path);
   }
 
-  /** Returns a copy of {@code node} without the given keys of the mapping at a path. */
-  static Yaml withoutAt(Yaml node, List<String> path, String... keys) {
-    String[] place = path.toArray(String[]::new);
-    Yaml section = get(node, place);
-    return section == null ? node : with(node, without(section, keys), place);
-  }
-
   static Yaml without(Yaml node, String... keys) {
     if (!(node instanceof Yaml.Mapping mapping)) {
       return node;
@@ -140,11 +133,12 @@ final class Tree {
     if (!(node instanceof Yaml.Sequence names)) {
       return node;
     }
-    Yaml mapping = mapping(node.mark());
+    Map<String, Yaml.Entry> entries = new LinkedHashMap<>();
     for (Yaml name : names.items()) {
-      mapping = with(mapping, new Yaml.Scalar(name.mark(), "", true), text(name));
+      entries.putIfAbsent(
+          text(name), new Yaml.Entry(name.mark(), new Yaml.Scalar(name.mark(), "", true)));
     }
-    return mapping;
+    return new Yaml.Mapping(node.mark(), entries, node.weight());
   }
 
   static Yaml mapping(Mark mark) {

@@ -3,6 +3,7 @@ package io.swarm4j.compose;
 import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.internal.NameSuggestions;
 import io.swarm4j.text.internal.AmbiguousNumbers;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,8 +13,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,12 +57,58 @@ record Value(ReadContext reading, Yaml node, Mark mark, String path) {
 
   /** Records an error at this value's position. */
   void fault(Code code, String value, String message) {
-    reading.fault(new ComposeFault(mark, code, path, value, message));
+    reading.fault(report(code, value, message));
   }
 
-  /** Reports that this value is ignored. This is a warning, or an error in strict mode. */
+  /** Reports that this value is ignored, as it is by Docker. This is an error in strict mode. */
   void drop(Code code, String value, String message) {
-    reading.drop(new ComposeFault(mark, code, path, value, message));
+    reading.drop(report(code, value, message));
+  }
+
+  /** Reports a value that Docker refuses. This is an error, unless dropping was asked for. */
+  void reject(Code code, String value, String message) {
+    reading.reject(report(code, value, message));
+  }
+
+  /** Reports a value that {@code docker stack deploy} ignores, and that Compose refuses. */
+  void rejectInProject(Code code, String value, String message) {
+    if (reading.isProject()) {
+      reject(code, value, message);
+    } else {
+      drop(code, value, message);
+    }
+  }
+
+  /** Records that the effect of this value depends on the swarm. */
+  void needs(Project.Need need, String message) {
+    reading.needs(need, report(Code.UNSUPPORTED, "", message));
+  }
+
+  private ComposeFault report(Code code, String value, String message) {
+    return new ComposeFault(mark, code, path, value, message);
+  }
+
+  /** Returns whether this value has no effect because it is null, false or empty. */
+  boolean isUnset() {
+    return isScalar()
+        ? reading.interpolateQuietly(node).matches("|(?i)false")
+        : Tree.entries(node).isEmpty() && (isMapping() || Tree.items(node).isEmpty());
+  }
+
+  /** Builds a spec from this value, or returns null after recording its errors. */
+  <T> @Nullable T build(Supplier<T> supplier) {
+    return Origins.at(this).build(supplier);
+  }
+
+  /** Builds a spec from this value's text, or returns null after recording an error. */
+  <T> @Nullable T build(Function<String, T> parser) {
+    String text = text();
+    return text == null ? null : build(() -> parser.apply(text));
+  }
+
+  /** Converts a path that this value contains to an absolute one. */
+  Path resolve(String text) {
+    return reading.resolve(node.mark(), text);
   }
 
   /** Records a warning at this value's position. */
@@ -98,9 +148,9 @@ record Value(ReadContext reading, Yaml node, Mark mark, String path) {
     return text == null || text.isEmpty() ? null : text;
   }
 
-  /** Reads an integer from 0 to {@code most}, inclusive. Returns null after recording an error. */
-  @Nullable Integer count(int most) {
-    return within(0, most);
+  /** Reads an integer that is not negative. Returns null after recording an error. */
+  @Nullable Integer count() {
+    return within(0, Integer.MAX_VALUE);
   }
 
   /**
@@ -174,6 +224,21 @@ record Value(ReadContext reading, Yaml node, Mark mark, String path) {
   }
 
   /**
+   * Returns the constants of an enum by their words in a compose file, such as {@code run-once}.
+   */
+  static <E extends Enum<E>> Map<String, E> words(Class<E> type) {
+    return Stream.of(type.getEnumConstants())
+        .collect(
+            Collectors.toMap(
+                each -> each.name().toLowerCase(Locale.ROOT).replace('_', '-'), each -> each));
+  }
+
+  /** Returns a table for {@link #oneOf} in which each word stands for itself. */
+  static Map<String, String> words(String... words) {
+    return Stream.of(words).collect(Collectors.toMap(word -> word, word -> word));
+  }
+
+  /**
    * Looks up this value's text in {@code words}, ignoring case, and returns the mapped value. If
    * the text is not one of the keys, records an error and returns null.
    */
@@ -203,14 +268,14 @@ record Value(ReadContext reading, Yaml node, Mark mark, String path) {
 
   /**
    * Converts this value's text with {@code parser}. Use this method for a setting that a task can
-   * run without. If the parser rejects the text, this method returns null and {@linkplain #drop
-   * reports} that the setting is ignored. That report is a warning, or an error in strict mode.
+   * run without. If the parser rejects the text, this method returns null and calls {@link
+   * #rejectInProject}.
    */
   <T> @Nullable T parseOrDrop(Function<String, T> parser) {
-    return parse(parser, this::drop);
+    return parse(parser, this::rejectInProject);
   }
 
-  private <T> @Nullable T parse(Function<String, T> parser, Report report) {
+  <T> @Nullable T parse(Function<String, T> parser, Report report) {
     String text = text();
     if (text == null) {
       return null;
@@ -227,7 +292,7 @@ record Value(ReadContext reading, Yaml node, Mark mark, String path) {
   }
 
   /** Reports a value that a parser has rejected, either as an error or as a dropped setting. */
-  private interface Report {
+  interface Report {
     void tell(Code code, String value, String message);
   }
 
@@ -255,6 +320,7 @@ record Value(ReadContext reading, Yaml node, Mark mark, String path) {
       expected("a list");
       return List.of();
     }
+    reading.countGenerated(this, sequence.items().size() * Limits.PER_OBJECT);
     List<Value> items = new ArrayList<>();
     for (int i = 0; i < sequence.items().size(); i++) {
       items.add(new Value(reading, sequence.items().get(i), path + "[" + i + "]"));
@@ -337,6 +403,7 @@ record Value(ReadContext reading, Yaml node, Mark mark, String path) {
    * it is the position of the entry's key.
    */
   Value child(String key, Yaml.Entry entry) {
+    reading.countGenerated(this, Limits.PER_OBJECT);
     Mark where = entry.value() instanceof Yaml.Scalar ? entry.value().mark() : entry.mark();
     return new Value(reading, entry.value(), where, under(key));
   }
@@ -397,8 +464,7 @@ record Value(ReadContext reading, Yaml node, Mark mark, String path) {
             + UnusualSpaces.hint(Tree.text(node))
             + (isNull() ? "; write a value or remove the key" : "")
             + (!isNull() && path.matches("services\\.[^.]+")
-                ? "; this key is read as the name of a service, so put the service's settings under"
-                    + " it, or indent it further if it is a setting of the service above"
+                ? "; this key is read as the name of a service, so put the service's settings under it, or indent it further if it is a setting of the service above"
                 : "")
             + (isMapping() && path.matches(".*\\.(environment|labels)\\[[0-9]+]")
                 ? "; write NAME=value in a list, and quote the item if it contains ': '"

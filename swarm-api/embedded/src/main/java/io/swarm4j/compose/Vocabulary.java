@@ -2,90 +2,98 @@ package io.swarm4j.compose;
 
 import io.swarm4j.model.internal.NameSuggestions;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Declares the keys of one kind of section in a compose file: the keys that are read, and the
- * unsupported keys together with advice for the user.
+ * Declares the keys of one kind of section in a compose file, and how each meaning of a file treats
+ * them.
  */
 final class Vocabulary {
-  private final Set<String> known = new LinkedHashSet<>();
-  private final Map<String, String> refused = new LinkedHashMap<>();
-  private final Set<String> harmless = new HashSet<>();
-  private final Set<String> unsupported = new HashSet<>();
-  private final Set<String> readElsewhere = new HashSet<>();
-  private final Set<String> translated = new HashSet<>();
-  private final Map<String, Vocabulary> sections = new LinkedHashMap<>();
 
-  private Vocabulary(String... keys) {
-    known.addAll(List.of(keys));
+  /**
+   * What happens to a key. Except for the first two, these name what Docker's tool does with it.
+   */
+  enum Treatment {
+    READ,
+    /** The key is read, and takes effect if the service runs as a container. */
+    ENGINE,
+    /** The tool ignores the key. It is read with a warning, and is an error in strict mode. */
+    TRANSLATED,
+    /** The tool ignores the key, which others write by default. Only strict mode reports it. */
+    SKIPPED,
+    /** The tool ignores the key. */
+    IGNORED,
+    /** The tool ignores the key, although it is a setting of the container under Compose. */
+    OF_COMPOSE,
+    /** The tool applies the key, but Swarm4J cannot. */
+    APPLIED,
+    /** The tool refuses the key. */
+    REFUSED
   }
 
-  /** Creates a vocabulary in which the given keys are supported. */
+  /**
+   * The treatments of a key.
+   *
+   * @param remedy the message for a key that is dropped
+   */
+  record Rule(Treatment inStack, Treatment inProject, String remedy) {}
+
+  private final Set<String> known = new LinkedHashSet<>();
+  private final Map<String, Rule> rules = new LinkedHashMap<>();
+  private final Map<String, Vocabulary> sections = new LinkedHashMap<>();
+  private Treatment ofUnknownInStack = Treatment.REFUSED;
+  private Treatment ofUnknownInProject = Treatment.REFUSED;
+
+  private Vocabulary(String... keys) {
+    Stream.of(keys).flatMap(Pattern.compile("\\s+")::splitAsStream).forEach(known::add);
+  }
+
+  /** Creates a vocabulary in which both meanings read the given keys, which spaces separate. */
   static Vocabulary of(String... keys) {
     return new Vocabulary(keys);
   }
 
   /**
-   * Declares a key that other tools accept but Swarm4J does not, with the advice to show when a
-   * file uses it.
+   * Declares keys that are not always read.
+   *
+   * @param keys the keys, separated by spaces
+   * @param remedy the message for a dropped key, in which {@code %s} stands for the key
    */
-  Vocabulary refuse(String key, String remedy) {
-    refused.put(key, remedy);
+  Vocabulary treat(Treatment inStack, Treatment inProject, String keys, String remedy) {
+    for (String key : keys.split(" ", -1)) {
+      rules.put(key, new Rule(inStack, inProject, remedy.replace("%s", key)));
+    }
     return this;
   }
 
-  /**
-   * Declares a compose file key that is not supported but can be ignored without harm. Other tools
-   * write such keys by default. The key is therefore ignored silently, except in strict mode, where
-   * it is an error.
-   */
-  Vocabulary skip(String key, String remedy) {
-    harmless.add(key);
-    return refuse(key, remedy);
+  /** Declares keys that only Compose has, and that Swarm4J cannot apply. */
+  Vocabulary unsupported(String keys) {
+    return treat(
+        ofUnknownInStack,
+        Treatment.APPLIED,
+        keys,
+        "%s is not supported in a swarm; remove the key");
   }
 
   /**
-   * Declares a Compose key that a swarm does not support directly, but that is converted to an
-   * equivalent swarm setting. In strict mode, using the key is an error instead, and the message
-   * shows {@code remedy} as advice.
+   * Declares that this section is below a key that begins with {@code x-}, which Docker ignores.
    */
-  Vocabulary translate(String key, String remedy) {
-    translated.add(key);
-    return refuse(key, remedy);
+  Vocabulary extension() {
+    ofUnknownInProject = Treatment.IGNORED;
+    return open();
   }
 
-  /** Declares keys of the Compose specification that have no equivalent in a swarm. */
-  Vocabulary unsupported(String... keys) {
-    unsupported.addAll(List.of(keys));
+  /** Declares that {@code docker stack deploy} ignores the unknown keys of this section. */
+  Vocabulary open() {
+    ofUnknownInStack = Treatment.IGNORED;
     return this;
-  }
-
-  /**
-   * Declares an extension key that is valid in this section but is read separately from the stack,
-   * as {@code x-program} is.
-   */
-  Vocabulary readElsewhere(String key) {
-    readElsewhere.add(key);
-    return this;
-  }
-
-  boolean isReadElsewhere(String key) {
-    return readElsewhere.contains(key);
-  }
-
-  /** Returns the advice for a key that is declared as unsupported, or null for any other key. */
-  @Nullable String remedy(String key) {
-    return unsupported.contains(key)
-        ? key + " is not supported in a swarm; remove the key"
-        : refused.get(key);
   }
 
   /**
@@ -97,43 +105,38 @@ final class Vocabulary {
     return this;
   }
 
+  /** Returns the rule for any key. The rule for an unknown key has an empty remedy. */
+  Rule rule(String key) {
+    return known.contains(key)
+        ? new Rule(Treatment.READ, Treatment.READ, "")
+        : rules.getOrDefault(key, new Rule(ofUnknownInStack, ofUnknownInProject, ""));
+  }
+
   boolean knows(String key) {
     return known.contains(key);
   }
 
-  /** Returns the supported keys, in the order of their declaration. */
+  /** Returns the keys that both meanings read, in the order of their declaration. */
   Set<String> known() {
     return known;
   }
 
-  /** Returns whether the key is unsupported but can be ignored without a warning. */
-  boolean isHarmless(String key) {
-    return harmless.contains(key);
+  /** Returns the keys that are not always read. */
+  Map<String, Rule> rules() {
+    return rules;
   }
 
   /**
-   * Returns whether a Docker Compose key is converted to the equivalent swarm setting when the file
-   * is read, as {@code restart} is.
-   */
-  boolean translates(String key) {
-    return translated.contains(key);
-  }
-
-  /** Returns the unsupported keys that have specific advice, mapped to that advice. */
-  Map<String, String> refused() {
-    return refused;
-  }
-
-  /**
-   * Returns the supported key that the user probably meant by an unknown key. A key of a nested
-   * section is returned with its path, such as {@code deploy.replicas}.
+   * Returns the key that the user probably meant by an unknown key. A key of a nested section is
+   * returned with its path, such as {@code deploy.replicas}.
    */
   Optional<String> nearest(String key) {
     List<String> candidates = new ArrayList<>(known);
+    candidates.addAll(rules.keySet());
     Map<String, String> places = new LinkedHashMap<>();
     sections.forEach((section, keys) ->
         keys.known.forEach(inner -> places.putIfAbsent(inner, section + "." + inner)));
-    known.forEach(places::remove);
+    candidates.forEach(places::remove);
     candidates.addAll(places.keySet());
     return NameSuggestions.of(key, candidates).map(found -> places.getOrDefault(found, found));
   }

@@ -1,12 +1,13 @@
 package io.swarm4j.compose;
 
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one volume of the top-level {@code volumes} section. */
 final class VolumeReader {
-  static final Vocabulary KEYS =
-      Vocabulary.of("driver", "driver_opts", "labels", "external", "name");
+  static final Vocabulary KEYS = Vocabulary.of("driver driver_opts labels external name");
 
   private VolumeReader() {}
 
@@ -20,8 +21,21 @@ final class VolumeReader {
     Settings settings =
         naming.external()
             ? null
-            : new Settings(
-                fields.text("driver"), fields.textMap("driver_opts"), Definition.labels(fields));
+            : new Settings(fields.text("driver"), options(fields), Definition.labels(fields));
     return new Definition<>(naming.name(), naming.external(), value.mark(), settings);
+  }
+
+  /** Reads the driver's options. As in Compose, the device of a bind may be a relative path. */
+  private static Map<String, String> options(ComposeFields fields) {
+    Map<String, String> options = new LinkedHashMap<>(fields.textMap("driver_opts"));
+    if (fields.section().reading().isProject()
+        && Objects.requireNonNullElse(fields.text("driver"), "local").equals("local")
+        && options.getOrDefault("o", "").matches("(.*,)?r?bind(,.*)?")
+        && options.getOrDefault("device", "").matches("[^/{].*")
+        && !MountParts.isWindows(options.getOrDefault("device", ""))) {
+      Value device = fields.mapping("driver_opts").getOrDefault("device", fields.section());
+      options.compute("device", (_, _) -> device.parse(path -> device.resolve(path).toString()));
+    }
+    return options;
   }
 }

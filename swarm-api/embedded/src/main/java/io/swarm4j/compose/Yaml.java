@@ -16,7 +16,10 @@ sealed interface Yaml {
   /** Returns the position at which this node begins. */
   Mark mark();
 
-  /** Returns the size of this node with all aliases expanded, counted as characters plus nodes. */
+  /**
+   * Returns the size of this node with all aliases expanded, in the unit of {@link
+   * Limits#PRODUCED}.
+   */
   long weight();
 
   /** Returns the type of this node as error messages name it, such as "a list". */
@@ -35,7 +38,7 @@ sealed interface Yaml {
 
     @Override
     public long weight() {
-      return 1L + text.length();
+      return Limits.PER_OBJECT + text.length();
     }
 
     @Override

@@ -66,6 +66,10 @@ final class YamlMerge {
     if (REPLACED.contains(path) || (path.equals(SERVICE + "logging") && otherDriver(base, over))) {
       return over;
     }
+    if (path.equals(SERVICE + "build")) {
+      base = BuildReader.longForm(base);
+      over = BuildReader.longForm(over);
+    }
     if (BY_NAME.contains(path) && (base instanceof Yaml.Mapping || over instanceof Yaml.Mapping)) {
       if (Tree.byName(base) instanceof Yaml.Mapping below
           && Tree.byName(over) instanceof Yaml.Mapping above) {

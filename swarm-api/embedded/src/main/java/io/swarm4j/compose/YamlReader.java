@@ -57,6 +57,9 @@ final class YamlReader {
   private final Set<Anchor> open = new HashSet<>();
   private Mark last;
 
+  /** The weight of the nodes so far, which includes the lists and mappings that are still open. */
+  private long parsed;
+
   private YamlReader(String file, String text, Consumer<ComposeFault> faults) {
     this.file = file;
     this.faults = faults;
@@ -94,8 +97,7 @@ final class YamlReader {
         problem += "; indent the line like its neighbours, or quote its value";
       } else if (malformed.getProblem().startsWith("expected <block end>")) {
         problem =
-            "this line does not fit the structure of the lines above; indent the line like its"
-                + " neighbours";
+            "this line does not fit the structure of the lines above; indent the line like its neighbours";
       }
       throw refuse(mark, Code.INVALID, "malformed YAML: " + problem);
     } catch (ReaderException malformed) {
@@ -136,8 +138,7 @@ final class YamlReader {
         throw refuse(
             begin,
             Code.INVALID,
-            "a second document begins here, but a compose file can have only one; remove the"
-                + " document, or move it to another file");
+            "a second document begins here, but a compose file can have only one; remove the document, or move it to another file");
       }
       next(); // Skip the end of an empty document, such as one that follows a trailing "---".
     }
@@ -162,6 +163,7 @@ final class YamlReader {
 
   private Yaml content(Event event, int depth) {
     Mark mark = last;
+    parsed = limited(parsed + Limits.PER_OBJECT, mark);
     if (depth > Limits.DEPTH) {
       throw refuse(
           mark,
@@ -207,7 +209,7 @@ final class YamlReader {
 
   private Yaml sequence(Mark mark, int depth) {
     List<Yaml> items = new ArrayList<>();
-    long weight = 1;
+    long weight = Limits.PER_OBJECT;
     for (Event event = next(); event.getEventId() != Event.ID.SequenceEnd; event = next()) {
       Yaml item = node(event, depth + 1);
       weight = add(weight, item, mark);
@@ -219,7 +221,7 @@ final class YamlReader {
   private Yaml mapping(Mark mark, int depth) {
     Map<String, Yaml.Entry> entries = new LinkedHashMap<>();
     Yaml.@Nullable Entry merge = null;
-    long weight = 1;
+    long weight = Limits.PER_OBJECT;
     for (Event event = next(); event.getEventId() != Event.ID.MappingEnd; event = next()) {
       Mark keyMark = last;
       if (!(node(event, depth + 1) instanceof Yaml.Scalar key)) {
@@ -278,16 +280,21 @@ final class YamlReader {
   }
 
   static long add(long weight, Yaml child, Mark mark) {
-    long sum = weight + child.weight();
-    if (sum > Limits.EXPANDED) {
+    return limited(weight + child.weight(), mark);
+  }
+
+  private static long limited(long weight, Mark mark) {
+    if (weight > Limits.PRODUCED) {
       throw refuse(
           mark,
           Code.INVALID,
-          "the value has more than "
-              + Limits.EXPANDED
-              + " characters when its aliases are expanded; use fewer or smaller aliases");
+          "the file has more than "
+              + Limits.PRODUCED
+              + " characters when its aliases are expanded and each key or value counts as "
+              + Limits.PER_OBJECT
+              + "; use fewer values, or smaller aliases");
     }
-    return sum;
+    return weight;
   }
 
   private static boolean isString(ScalarEvent scalar) {

@@ -1,5 +1,6 @@
 package io.swarm4j.internal;
 
+import io.swarm4j.compose.Project;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskId;
@@ -16,6 +17,9 @@ public interface ApplicationEngine {
   /** Returns an object that is equal for all nodes of a swarm that share this engine. */
   Object identity();
 
+  /** Checks whether the containers use networks that the swarm creates on this engine. */
+  boolean hasOwnNetworks();
+
   /**
    * Pulls or builds the image of a service of the default scope.
    *
@@ -23,7 +27,7 @@ public interface ApplicationEngine {
    * @return a stage with a warning or an empty string, which fails if the build fails
    */
   CompletionStage<String> obtain(
-      ServiceSpec service, ImageSource source, Function<String, Payload> secrets);
+      ServiceSpec service, Project.Image source, Function<String, Payload> secrets);
 
   /**
    * Lists the containers of tasks, and looks up images. The stage stays incomplete while the engine

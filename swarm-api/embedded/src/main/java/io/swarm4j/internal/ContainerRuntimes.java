@@ -3,13 +3,16 @@ package io.swarm4j.internal;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.agent.PortMap;
 import io.swarm4j.compose.Stack;
+import io.swarm4j.model.Subnet;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Time;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -105,6 +108,19 @@ public interface ContainerRuntimes extends RuntimeFactory, AutoCloseable {
   default boolean isForApplications() {
     return false;
   }
+
+  /**
+   * The objects of an engine.
+   *
+   * @param networks the subnets of each network, by its name
+   */
+  record Inventory(Set<String> volumes, Map<String, List<Subnet>> networks) {}
+
+  /** Lists the objects of the engine, if a node runs. This method does not block. */
+  Optional<CompletionStage<Inventory>> inventory();
+
+  /** Announces a stack that is about to be deployed, whose images the nodes may have to build. */
+  default void expect(Stack stack) {}
 
   /** Returns the engine of {@code docker()}, if a node that uses this factory is running. */
   default Optional<ApplicationEngine> engine() {

@@ -148,7 +148,7 @@ class ContainerKeysTest {
     assertThat(container("sysctls: [a=1]").sysctls()).isEqualTo(Map.of("a", "1"));
     assertThat(webFaults("ulimits: {nofile: {soft: 30, hard: 20}, core: {soft: 1}}"))
         .containsExactly(
-            "c.yml:1:38: services.web.ulimits.nofile: '30' is invalid; write at most the hard"
+            "c.yml:1:53: services.web.ulimits.nofile.soft: '30' is invalid; write at most the hard"
                 + " limit 20",
             "c.yml:1:68: services.web.ulimits.core: 'hard' is missing; write the hard limit");
   }

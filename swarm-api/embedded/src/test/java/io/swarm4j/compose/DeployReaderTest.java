@@ -177,8 +177,8 @@ class DeployReaderTest {
   }
 
   @Test
-  void swapSettingsThatCannotTakeEffectAreDroppedWithAWarning() {
-    assertThat(Yml.webWarnings("mem_limit: 512m, memswap_limit: 1g, mem_swappiness: -1"))
+  void swapSettingsThatCannotTakeEffectAreDroppedOnRequest() {
+    assertThat(Yml.lenientWarnings("mem_limit: 512m, memswap_limit: 1g, mem_swappiness: -1"))
         .hasSize(3)
         .anyMatch(warning -> warning.contains("dropped: '1g' needs a memory limit"))
         .anyMatch(warning ->

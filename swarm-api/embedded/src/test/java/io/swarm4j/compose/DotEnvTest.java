@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.text.internal.TextFile;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,11 @@ class DotEnvTest {
   private final List<String> warnings = new ArrayList<>();
 
   private Map<String, String> read(String text, Map<String, String> environment) {
-    return DotEnv.read(text, environment, (line, message) -> warnings.add(line + ": " + message));
+    return DotEnv.read(
+        text,
+        environment,
+        Path.of(".env"),
+        warning -> warnings.add(warning.mark().line() + ": " + warning.message()));
   }
 
   private String value(String written) {
@@ -111,7 +116,7 @@ class DotEnvTest {
             large + "B=" + "$A".repeat(9999),
             large + "B=$A\n".repeat(9999))) {
       assertThatThrownBy(() -> read(lines, Map.of()))
-          .hasMessageContaining("variables expand to more than 16777216 characters");
+          .hasMessageContaining("variables expand to more than 33554432 characters");
     }
   }
 

@@ -31,7 +31,7 @@ class MisplacedKeysTest {
         "x-on-change: restart|x-on-change in an entry of secrets or configs"
       })
   void anExtensionThatIsMisspeltOrMisplacedGetsItsPlace(String keys, String place) {
-    assertThat(Yml.webWarnings(keys))
+    assertThat(Yml.lenientWarnings(keys))
         .singleElement()
         .asString()
         .endsWith("did you mean " + place + "?");
@@ -83,7 +83,7 @@ class MisplacedKeysTest {
         "volumes: [{type: bind, source: /a, target: /a, bind: {recursive: disabled}}]"
       })
   void aKeyOfTheSpecificationIsUnsupportedAndNotUnknown(String keys) {
-    assertThat(Yml.webWarnings(keys)).singleElement().asString().contains("is not supported");
+    assertThat(Yml.lenientWarnings(keys)).singleElement().asString().contains("is not supported");
   }
 
   @ParameterizedTest

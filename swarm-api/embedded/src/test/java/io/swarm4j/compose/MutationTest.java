@@ -104,7 +104,7 @@ class MutationTest {
         () -> {
           String text = mutate(seed);
           try {
-            DotEnv.read(text, Map.of("ZONE", "at"), (line, warning) -> {});
+            DotEnv.read(text, Map.of("ZONE", "at"), Path.of(".env"), warning -> {});
           } catch (IllegalArgumentException refused) {
             assertThat(refused).as(text).hasMessageMatching("(?s)line \\d+ .*|(?s)line \\d+: .*");
           }

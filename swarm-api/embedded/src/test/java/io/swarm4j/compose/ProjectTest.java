@@ -319,7 +319,7 @@ class ProjectTest {
     assertThat(db.task().container().health()).isEqualTo(HealthCheck.DISABLED);
     assertThat(db.endpoint().ports())
         .extracting(PortSpec::bind)
-        .containsExactly(List.of("127.0.0.1", "::1"), List.of());
+        .containsExactly(List.of("127.0.0.1", "::1"), List.of("::"));
     assertThat(services.get("app").task().dependsOn())
         .extracting(Dependency::service)
         .containsExactly("s_db-local");
@@ -336,7 +336,7 @@ class ProjectTest {
   }
 
   @Test
-  void aSidecarCallsItsServiceAsLocalhostAndGetsItsVolumes() throws IOException {
+  void aSidecarSharesTheNetworkOfItsServiceAndGetsItsVolumes() throws IOException {
     Path file =
         write(
             "compose.yml",
@@ -358,9 +358,7 @@ class ProjectTest {
 
     TaskSpec seed = stack.services().get(0).task();
     assertThat(stack.services()).hasSize(2);
-    assertThat(seed.container().args()).containsExactly("load", "-h", "db");
-    assertThat(seed.container().env())
-        .isEqualTo(Map.of("URL", "http://db:80", ComposeProject.NETWORK_HOST, "db"));
+    assertThat(seed.container().effectiveEngine().networkMode()).isEqualTo("service:s_db");
     assertThat(seed.networks())
         .extracting(NetworkAttachmentSpec::network)
         .containsExactly("s_back");

@@ -151,7 +151,7 @@ class SampleAppsTest {
                 "company.yml:19:18: services.web.stop_signal: 'SIG TERM' is invalid; write a signal"
                     + " name such as SIGTERM, or its number",
                 "company.yml:20:3: services.api: 'image' is missing; write a reference such as"
-                    + " nginx:1.27; images are not built from sources",
+                    + " nginx:1.27, or read the file with ComposeOptions.Meaning.COMPOSE to build the image",
                 "company.yml:21:5: services.api.build: build is not used in swarm mode: build and"
                     + " push the image first, and name it in image",
                 "company.yml:22:18: services.api.depends_on[0]: service 'db' is not defined in"

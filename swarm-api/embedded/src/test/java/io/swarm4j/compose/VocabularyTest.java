@@ -72,7 +72,7 @@ class VocabularyTest {
 
     for (Vocabulary keys : ALL) {
       assertThat(keys.known()).allSatisfy(key -> assertThat(guide).contains("`" + key + "`"));
-      assertThat(keys.refused().keySet())
+      assertThat(keys.rules().keySet())
           .allSatisfy(key -> assertThat(guide).contains("`" + key + "`"));
     }
   }
@@ -80,10 +80,15 @@ class VocabularyTest {
   @Test
   void everyRefusedKeyOfAServiceIsReportedWithItsRemedy() {
     ServiceReader.KEYS
-        .refused()
-        .forEach((key, remedy) ->
+        .rules()
+        .forEach((key, rule) -> {
+          if (!ExtensionKeys.isExtension(key)) {
             assertThat(Yml.webFaults(key + ": x"))
-                .containsExactly("c.yml:1:28: services.web." + key + ": " + remedy));
+                .singleElement()
+                .asString()
+                .startsWith("c.yml:1:28: services.web." + key + ": " + rule.remedy());
+          }
+        });
   }
 
   @Test

@@ -95,8 +95,7 @@ class WhatDockerTakesTest {
         "isolation: hyperv",
         "security_opt: [a]",
         "shm_size: 1g",
-        "pid: host",
-        "expos: [80]"
+        "pid: host"
       })
   void aKeyWithoutUseIsOneWarningInTheWordsOfItsRefusal(String keys) {
     assertThat(web(keys)).isEqualTo(web(""));
@@ -109,15 +108,15 @@ class WhatDockerTakesTest {
   void buildWithoutAnImageIsRefused() {
     assertThat(refusals("services: {web: {build: .}}"))
         .containsExactly(
-            "c.yml:1:12: services.web: 'image' is missing; write a reference such as nginx:1.27;"
-                + " images are not built from sources");
+            "c.yml:1:12: services.web: 'image' is missing; write a reference such as nginx:1.27, or read the file with ComposeOptions.Meaning.COMPOSE to build the image");
   }
 
   @Test
   void aMisspeltImageIsNamed() {
     assertThat(refusals("services: {web: {imagee: nginx}}"))
         .containsExactly(
-            "c.yml:1:12: services.web: 'image' is missing; write it instead of 'imagee'");
+            "c.yml:1:12: services.web: 'image' is missing; write it instead of 'imagee'",
+            "c.yml:1:18: services.web.imagee: unknown key; did you mean image?");
   }
 
   @Test

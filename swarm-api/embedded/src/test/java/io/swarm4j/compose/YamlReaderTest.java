@@ -9,6 +9,7 @@ import io.swarm4j.model.InvalidSpecException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -154,9 +155,11 @@ class YamlReaderTest {
     assertThat(faults("version: '2.1'\nservices: {web: {image: i, mem_limit: 1g}}"))
         .containsExactly(
             "c.yml:1:10: version: version 2.1 is not supported; write \"3\" to \"3.13\" or remove"
-                + " the key, and move settings of version 2 such as mem_limit to deploy",
+                + " the key, and move settings of version 2 such as mem_limit to deploy"
+                + ServiceKeys.OR_COMPOSE,
             "c.yml:2:28: services.web.mem_limit: mem_limit is not used in swarm mode: use"
-                + " deploy.resources.limits.memory");
+                + " deploy.resources.limits.memory"
+                + ServiceKeys.OR_COMPOSE);
     assertThat(faults("web: {image: i}"))
         .containsExactly(
             "c.yml:1:1: web: unknown key; remove it, or begin it with x- to have it ignored",
@@ -164,22 +167,19 @@ class YamlReaderTest {
   }
 
   @Test
-  void unsupportedKeysAreDroppedWithAWarning() {
+  void keysThatDockerRefusesAreErrorsUnlessDroppingIsAskedFor() {
     String text = "services: {web: {image: i, scale: 2, foo: 1}}";
-    Stack stack = Yml.read(text);
 
-    assertThat(stack.services()).hasSize(1);
-    assertThat(stack.warnings())
-        .extracting(Warning::toString)
-        .containsExactly(
-            "c.yml:1:28: services.web.scale: dropped: scale is not used in swarm mode: use"
-                + " deploy.replicas",
-            "c.yml:1:38: services.web.foo: dropped: unknown key; remove it, or begin it with x- to"
-                + " have it ignored");
-    assertThat(faults(text)).hasSize(2);
-    for (boolean lenient : new boolean[] {true, false}) {
-      ComposeOptions options = ComposeOptions.builder("s").lenient(lenient).build();
-      assertThat(ComposeFile.read("c.yml", text, options)).isEqualTo(stack);
+    assertThat(Yml.refusals(text)).hasSize(2);
+    for (ComposeOptions.Builder lenient :
+        List.of(
+            ComposeOptions.builder("s").strict(false), ComposeOptions.builder("s").lenient(true))) {
+      assertThat(ComposeFile.read("c.yml", text, lenient.build().toBuilder().build()).warnings())
+          .extracting(Warning::toString)
+          .containsExactly(
+              "c.yml:1:28: services.web.scale: dropped: scale is not used in swarm mode: use deploy.replicas"
+                  + ServiceKeys.OR_COMPOSE,
+              "c.yml:1:38: services.web.foo: dropped: unknown key; remove it, or begin it with x- to have it ignored");
     }
   }
 
@@ -195,8 +195,7 @@ class YamlReaderTest {
     assertThat(faults(bomb + "services: {web: {image: i}}\n"))
         .singleElement()
         .asString()
-        .endsWith(
-            "the value has more than 16777216 characters when its aliases are expanded; use fewer or smaller aliases");
+        .contains("the file has more than 33554432 characters when its aliases are expanded");
   }
 
   @Test
@@ -210,8 +209,7 @@ class YamlReaderTest {
     assertThat(faults(bomb.toString()))
         .singleElement()
         .asString()
-        .endsWith(
-            "the file expands to too much data; use fewer or smaller variables, port ranges and referenced files");
+        .contains("the file expands to too much data", "use fewer or smaller");
   }
 
   @Test

@@ -35,16 +35,15 @@ final class Yml {
   }
 
   static List<String> faults(String text) {
-    return faults(text, true);
+    return faults(text, ComposeOptions.builder("s").strict(true).build());
   }
 
-  /** Returns the errors that are reported even without strict mode. */
+  /** Returns the errors that are reported by default. */
   static List<String> refusals(String text) {
-    return faults(text, false);
+    return faults(text, ComposeOptions.of("s"));
   }
 
-  private static List<String> faults(String text, boolean strict) {
-    ComposeOptions options = ComposeOptions.builder("s").strict(strict).build();
+  private static List<String> faults(String text, ComposeOptions options) {
     ComposeException refused =
         catchThrowableOfType(
             ComposeException.class, () -> ComposeFile.read("c.yml", text, options));
@@ -54,6 +53,16 @@ final class Yml {
   /** Returns the warnings for a file that is accepted. */
   static List<String> warnings(String text) {
     return read(text).warnings().stream().map(Warning::toString).toList();
+  }
+
+  /** Returns the warnings for a service {@code web} if dropping is asked for. */
+  static List<String> lenientWarnings(String keys) {
+    return ComposeFile.read(
+            "c.yml", webText(keys), ComposeOptions.builder("s").strict(false).build())
+        .warnings()
+        .stream()
+        .map(Warning::toString)
+        .toList();
   }
 
   static List<String> webWarnings(String keys) {

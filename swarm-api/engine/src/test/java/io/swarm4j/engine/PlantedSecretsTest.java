@@ -17,6 +17,7 @@ import io.swarm4j.agent.jvm.JvmTask;
 import io.swarm4j.model.ConfigReference;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.EngineOptions;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.HostAddress;
@@ -104,6 +105,10 @@ class PlantedSecretsTest {
           "Placement",
           "Discrete",
           "Named",
+          "EngineOptions.networkMode",
+          "EngineOptions.ipc",
+          "EngineOptions.pid",
+          "EngineOptions.volumesFrom",
           "SecretSpec.name",
           "ConfigSpec.name");
 
@@ -118,6 +123,8 @@ class PlantedSecretsTest {
           "Mount.source",
           "Mount.subpath",
           "Privileges.devices",
+          "Hook.user",
+          "Hook.workingDir",
           "Callback.name");
 
   private static final String OWN_WORDS = "words of a task";
@@ -268,6 +275,9 @@ class PlantedSecretsTest {
             .withMounts(List.of(Mount.volume("share", "/data")))
             .withSecrets(List.of(SecretReference.of("pw")))
             .withConfigs(List.of(ConfigReference.of("conf")))
+            .withEngine(
+                EngineOptions.NONE.withPostStart(
+                    List.of(new EngineOptions.Hook(List.of("true"), null, null, Map.of()))))
             .withMoreHosts(List.of(new HostAddress("nas", "127.0.0.1")))
             .withDns(new ContainerSpec.DnsConfig(List.of(), List.of(), List.of()));
     ServiceSpec spec = ServiceSpec.of(name, "app");

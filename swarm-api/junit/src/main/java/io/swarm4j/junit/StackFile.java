@@ -115,7 +115,7 @@ record StackFile(
       String name,
       Map<String, String> variables,
       boolean containers) {
-    ComposeOptions options =
+    ComposeOptions.Builder builder =
         ComposeOptions.builder(name)
             .environment(variables)
             .meaning(
@@ -125,9 +125,8 @@ record StackFile(
             .containers(containers)
             .profiles(List.of(test.profiles()))
             .services(List.of(test.services()))
-            .excludedServices(List.of(test.excludedServices()))
-            .strict(test.strict())
-            .build();
+            .excludedServices(List.of(test.excludedServices()));
+    ComposeOptions options = (test.strict() ? builder.strict(true) : builder).build();
     Stack stack = forTest(ComposeFile.read(files, options), RealSwarm.isWanted(test));
     return new StackFile(
         files, options, stack, Duration.ofSeconds(test.awaitSeconds()), toComplete(test, stack));
@@ -183,7 +182,7 @@ record StackFile(
    */
   StackFile withServices(UnaryOperator<ServiceSpec> change) {
     List<ServiceSpec> services = stack.services().stream().map(change).toList();
-    return new StackFile(files, options, withServices(stack, services), limit, toComplete);
+    return new StackFile(files, options, stack.withServices(services), limit, toComplete);
   }
 
   /**
@@ -215,18 +214,7 @@ record StackFile(
         return service.withLabels(labels);
       });
     }
-    return withServices(stack, services);
-  }
-
-  private static Stack withServices(Stack stack, List<ServiceSpec> services) {
-    return new Stack(
-        stack.name(),
-        services,
-        stack.networks(),
-        stack.secrets(),
-        stack.configs(),
-        stack.externals(),
-        stack.warnings());
+    return stack.withServices(services);
   }
 
   /**

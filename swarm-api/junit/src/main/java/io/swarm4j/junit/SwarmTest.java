@@ -190,7 +190,7 @@ public @interface SwarmTest {
 
   /**
    * Whether to reject the {@link #stack} file if it has any key that Swarm4J would ignore. By
-   * default, such a key causes only a warning.
+   * default, a key that Docker ignores too causes only a warning.
    *
    * @return true to reject such a file
    * @since 0.5.0

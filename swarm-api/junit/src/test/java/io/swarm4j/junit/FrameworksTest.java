@@ -243,7 +243,7 @@ class FrameworksTest {
     }
 
     assertThat(printed.toString(UTF_8).lines().filter(line -> line.startsWith("swarm4j: warning")))
-        .filteredOn(line -> line.contains("did you mean deploy.replicas"))
+        .filteredOn(line -> line.contains("services.seed.environment"))
         .hasSize(2);
   }
 

@@ -1,6 +1,6 @@
 services:
   seed:
     image: ${IMAGE:-seed}
-    replicas: 3
+    environment: {PATTERN: ^/a$}
     deploy:
       restart_policy: {condition: none}

@@ -108,7 +108,9 @@ record ProcessFiles(Map<Path, Path> places, Set<Path> readOnly) {
     }
     Path file = source.resolve(place.relativize(inTask));
     Path real =
-        followsLast ? file.toRealPath() : file.getParent().toRealPath().resolve(file.getFileName());
+        followsLast
+            ? file.toRealPath()
+            : Objects.requireNonNull(file.getParent()).toRealPath().resolve(file.getFileName());
     if (!real.startsWith(source)) {
       throw new IOException(inTask + " leads through a link out of the task's files");
     }

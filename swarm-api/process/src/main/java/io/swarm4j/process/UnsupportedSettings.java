@@ -124,6 +124,7 @@ final class UnsupportedSettings {
         "false, because a process shares the host's file system");
     unless(check, spec.sysctls().isEmpty(), "sysctls", spec.sysctls(), "no sysctls");
     unless(check, spec.ulimits().isEmpty(), "ulimits", spec.ulimits(), "no ulimits");
+    unless(check, spec.engine() == null, "engine", "set", "no settings for a container engine");
     unless(check, spec.oomScoreAdj() == 0, "oomScoreAdj", spec.oomScoreAdj(), "0");
     unless(
         check,

@@ -1,6 +1,9 @@
 package io.swarm4j.model.internal;
 
 import io.swarm4j.model.Dependency;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.MountBuilder;
+import io.swarm4j.model.Quota;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
@@ -129,5 +132,31 @@ public final class ComposeProject {
    */
   public static String serviceName(String inFile) {
     return inFile.replace('.', '-');
+  }
+
+  /** Returns the mount that stands for the key {@code shm_size}. */
+  public static Mount sharedMemory(long bytes) {
+    return MountBuilder.builder()
+        .type(Mount.MountType.TMPFS)
+        .target("/dev/shm")
+        .tmpfsBytes(bytes)
+        .tmpfsMode(Integer.parseInt("1777", 8))
+        .build();
+  }
+
+  /** Checks whether a mount stands for the key {@code shm_size}. */
+  public static boolean isSharedMemory(Mount mount) {
+    return mount.tmpfsBytes() > 0 && mount.equals(sharedMemory(mount.tmpfsBytes()));
+  }
+
+  /**
+   * Checks whether a mount of a stack's service names a volume that the file declares as external.
+   * The reader gives every other named volume the label of its stack.
+   */
+  public static boolean isExternal(Mount mount) {
+    return mount.type() == Mount.MountType.VOLUME
+        && mount.source() != null
+        && !mount.source().isEmpty()
+        && !mount.labels().containsKey(Quota.NAMESPACE);
   }
 }

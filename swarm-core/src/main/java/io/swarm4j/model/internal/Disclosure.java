@@ -75,6 +75,10 @@ public final class Disclosure {
           "NodeSpec.name",
           "NodeSpec.labels",
           // These fields are names of other objects.
+          "EngineOptions.networkMode",
+          "EngineOptions.ipc",
+          "EngineOptions.pid",
+          "EngineOptions.volumesFrom",
           "SecretSpec.name",
           "ConfigSpec.name",
           "NetworkSpec.name",
@@ -112,6 +116,8 @@ public final class Disclosure {
           "Mount.source",
           "Mount.subpath",
           "Privileges.devices",
+          "Hook.user",
+          "Hook.workingDir",
           "Callback.name");
 
   /**
@@ -120,7 +126,7 @@ public final class Disclosure {
    */
   private static final Pattern SHOWN_KEYS =
       Pattern.compile(
-          "version|name|services\\.[^.]+\\.(image|ports|expose|depends_on|restart|stop_signal"
+          "version|name|profiles|services|services\\.[^.]+\\.(image|ports|expose|depends_on|restart|stop_signal"
               + "|container_name|scale|links|external_links|network_mode|profiles|platform"
               + "|pull_policy|volumes_from|shm_size|mem_limit|memswap_limit|cpus|cap_add|cap_drop"
               + "|stop_grace_period|healthcheck\\.(interval|timeout|retries|start_period"
@@ -130,9 +136,9 @@ public final class Disclosure {
   /** Matches the warnings about a compose file that name only keys, and never quote a value. */
   private static final Pattern ABOUT_KEYS =
       Pattern.compile(
-          "dropped: (unknown key|the key is misspelled or misplaced|\\w+ is not supported in a swarm"
-              + "|the entry duplicates|the variable has no name|CMD-SHELL takes one).*"
-              + "|a dollar sign that does not start a variable.*");
+          "dropped: (unknown key|the key is misspelled or misplaced"
+              + "|mount option '[a-zA-Z]+' is not known in a swarm|the entry duplicates|the variable has no name|CMD-SHELL takes one).*"
+              + "|a dollar sign that does not start a variable.*|mount option '[a-zA-Z]+' has no effect.*|nothing is built, because .*");
 
   /**
    * Matches a variable that selects a locale or a time zone, as {@code NAME=value}, if the value
@@ -240,7 +246,11 @@ public final class Disclosure {
    * dollar sign.
    */
   public static String warningAt(String path, String message) {
-    if (showsComposeKey(path) || ABOUT_KEYS.matcher(message).matches()) {
+    // A message that begins with its own key is the fixed advice for that key.
+    String key = path.substring(path.lastIndexOf('.') + 1);
+    if (showsComposeKey(path)
+        || message.startsWith("dropped: " + key + " ")
+        || ABOUT_KEYS.matcher(message).matches()) {
       return message;
     }
     String kind =

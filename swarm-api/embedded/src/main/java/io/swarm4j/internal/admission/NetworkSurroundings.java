@@ -1,7 +1,6 @@
 package io.swarm4j.internal.admission;
 
 import io.swarm4j.NodeNetwork;
-import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Network;
@@ -72,6 +71,14 @@ public record NetworkSurroundings(
               spec.pools().get(0).subnet().toString(),
               "no subnet, because the swarm chooses the subnets of a scope's networks; remove the"
                   + " subnet"));
+    }
+    if (spec.engine() != null && (carried.isEmpty() || !state.confinedTo().isEmpty())) {
+      faults.add(
+          new Fault(
+              Fault.Code.UNSUPPORTED,
+              "engine",
+              spec.name(),
+              "no settings for an engine's network, which only the default scope of a swarm with docker() or containers() may choose"));
     }
     String obstacle = lanObstacle(state.confinedTo(), spec);
     // A macvlan network that cannot be on the LAN is accepted and ignored, unless it names a
@@ -170,9 +177,7 @@ public record NetworkSurroundings(
    * data plane. That data plane cannot block the outbound traffic of tasks.
    */
   public Optional<String> isolationWarning(NetworkSpec spec) {
-    // For the containers of a test, the engine carries the network and isolates it.
-    boolean isolated = onEngine || !EngineOptions.OfNetwork.of(spec.labels()).key().isEmpty();
-    return spec.internal() && !carried.isEmpty() && !isolated
+    return spec.internal() && !carried.isEmpty() && !onEngine
         ? Optional.of(
             "network "
                 + spec.name()

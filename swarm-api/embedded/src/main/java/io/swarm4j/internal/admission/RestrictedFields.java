@@ -12,6 +12,7 @@ import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Dependency;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.EndpointSpec;
+import io.swarm4j.model.EngineOptions;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.GenericResource;
@@ -74,6 +75,7 @@ final class RestrictedFields {
 
   private static final Duration MIN_PROBE_INTERVAL = Duration.ofMillis(100);
   private static final int MAX_OPEN_FILES = 65536;
+  private static final int DEFAULT_SHARES = 1024;
 
   /**
    * The ports that the swarm uses by default for the Engine API, node communication, Raft, relays,
@@ -85,12 +87,12 @@ final class RestrictedFields {
       Pattern.compile("(swarm4j|io\\.swarm4j|com\\.docker\\.swarm)(\\..*)?", Pattern.DOTALL);
 
   /**
-   * Matches the reserved {@code swarm4j.*} labels that the restricted profile lets a service set,
-   * because they affect only the service's own tasks.
+   * Matches the reserved labels that the restricted profile lets a service set, because they affect
+   * only the service's own tasks.
    */
   private static final Pattern OWN_SETTING =
       Pattern.compile(
-          "swarm4j\\.(dns\\.members|on-disconnect|storage\\.multi-writer"
+          "io\\.swarm4j\\.compose(\\.optional)?|swarm4j\\.(dns\\.members|on-disconnect|storage\\.multi-writer"
               + "|moves\\.(max-missing|parallelism|on-drain|local-data)"
               + "|lb\\.(algorithm|proxy-protocol|proxy-protocol-in|same-node-first|stickiness"
               + "|max-connections|max-per-backend|idle-timeout|slow-start|drain))");
@@ -228,7 +230,46 @@ final class RestrictedFields {
             "at most 5m")
         .forbid(container, "sysctls", "no kernel parameters")
         .forbid(container, "platform", "the platform of the node, because scopes share its tags")
-        .allow(container, "pull")
+        .allow(container, "pull engine")
+        .when(
+            EngineOptions.class,
+            "networkMode pid",
+            String.class,
+            mode -> EngineOptions.serviceOf(mode) != null,
+            "only service:NAME, no namespace of the host or of another container")
+        .when(
+            EngineOptions.class,
+            "ipc",
+            String.class,
+            mode -> mode.matches("private|shareable|none|service:.*"),
+            "only private, shareable, none or service:NAME")
+        .when(
+            EngineOptions.class,
+            "cgroup",
+            String.class,
+            "private"::equals,
+            "a private cgroup namespace")
+        .forbid(EngineOptions.class, "runtime", "the default runtime of the node")
+        .forbid(
+            EngineOptions.class,
+            "cpuset cpuQuota cpuPeriod",
+            "a limit of processors instead, such as cpus")
+        .when(
+            EngineOptions.class,
+            "cpuShares",
+            Integer.class,
+            shares -> shares <= DEFAULT_SHARES,
+            "at most " + DEFAULT_SHARES)
+        .forbid(
+            EngineOptions.class,
+            "memoryReservation",
+            "a reservation under resources instead, which the quota counts")
+        .forbid(
+            EngineOptions.class,
+            "macAddress addresses",
+            "no fixed address on a network of the engine")
+        .allow(EngineOptions.class, "domainname clearsEntrypoint volumesFrom postStart")
+        .allow(EngineOptions.Hook.class, "command user workingDir env")
         .when(
             container,
             "ulimits",
@@ -353,6 +394,8 @@ final class RestrictedFields {
             Map.Entry.class,
             option -> option.getKey().equals("encrypted"),
             "no option but encrypted")
+        .forbid(NetworkSpec.class, "engine", "no settings for a network of the engine")
+        .allow(NetworkSpec.OnEngine.class, "external options ipv6 pools ipamOptions")
         .forbid(NetworkSpec.class, "ingress", "no ingress network")
         .forbid(NetworkSpec.class, "pools", "no subnet; the swarm assigns a free subnet")
         .allow(NetworkSpec.IpPool.class, "subnet range gateway reserved")

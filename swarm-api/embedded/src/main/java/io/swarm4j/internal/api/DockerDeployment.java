@@ -2,13 +2,17 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.Stacks;
 import io.swarm4j.Stacks.Deployment;
+import io.swarm4j.compose.ComposeException;
+import io.swarm4j.compose.ComposeFault;
+import io.swarm4j.compose.Project;
 import io.swarm4j.compose.Stack;
-import io.swarm4j.compose.Warning;
 import io.swarm4j.internal.ApplicationEngine;
 import io.swarm4j.internal.ApplicationEngine.Survey;
-import io.swarm4j.internal.DockerReading;
+import io.swarm4j.internal.BuildOrder;
+import io.swarm4j.internal.ContainerRuntimes;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.ImageSource;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Service;
@@ -17,6 +21,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
@@ -27,7 +32,6 @@ import io.swarm4j.write.internal.RequestContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,22 +39,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Surrounds the transaction of a deployment with the steps of {@code docker compose up}, on a swarm
- * with {@code docker()}. It creates missing folders, pulls and builds images, and surveys the
- * engine. The transaction then updates the services whose tags have moved, and starts those that
- * have ended.
+ * with {@code docker()}. It checks the external objects, creates missing folders, pulls and builds
+ * images, and surveys the engine. The transaction then updates the services whose tags have moved,
+ * and starts those that have ended.
  *
  * <p>The state can lag behind the engine, above all just after the swarm's start. The transaction
  * therefore waits until the nodes have reported each end that the survey shows. If that takes too
@@ -59,14 +63,15 @@ import org.slf4j.LoggerFactory;
  */
 final class DockerDeployment {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Stacks.class);
   private static final Duration SURVEY_LIMIT = Duration.ofSeconds(5);
 
   /** The limit of waits that end with a build or an outage of the engine, which have no limit. */
   static final Duration UNLIMITED = Duration.ofDays(365);
 
   private final Host host;
-  private final DockerReading reading;
+  private final StackFit fit;
+  private final EngineChecks checks;
+  private final Map<String, Project.Image> images;
   private final Stack stack;
   private final List<ApplicationEngine> engines;
 
@@ -77,6 +82,7 @@ final class DockerDeployment {
   private final Set<String> compared;
 
   private final List<String> warnings = new ArrayList<>();
+  private final List<ComposeFault> faults = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Boolean> stored = new CompletableFuture<>();
 
   /** The services that the transaction has kept, although the file no longer has them. */
@@ -99,18 +105,21 @@ final class DockerDeployment {
    * Prepares the deployment of a stack.
    *
    * @param isDeclared whether the stack comes from {@link Stacks#declare}
-   * @throws io.swarm4j.compose.ComposeException if a key that takes effect here has an error
    */
   DockerDeployment(Host host, Stack given, boolean isDeclared) {
     this.host = host;
-    this.reading = host.options().usesDocker() ? DockerReading.of(given) : DockerReading.NONE;
-    logHint(given.name(), reading);
-    this.stack = reading.get().map(forDocker -> merged(given, forDocker)).orElse(given);
+
     Map<Object, ApplicationEngine> distinct = new LinkedHashMap<>();
     host.options().containers().stream()
         .flatMap(runtimes -> runtimes.engine().stream())
         .forEach(engine -> distinct.putIfAbsent(engine.identity(), engine));
     this.engines = List.copyOf(distinct.values());
+    this.fit = new StackFit(host, given, hasOneEngine());
+    this.stack = fit.stack();
+    this.checks = new EngineChecks(given, fit, host.known());
+    this.images =
+        host.options().usesDocker() && !host.isTenant() ? BuildOrder.sources(stack) : Map.of();
+    faults.addAll(fit.faults());
     this.started = names(spec -> EndedServices.includes(host, spec));
     // A tenant may not be allowed to run the image to which another scope has moved a tag.
     this.compared =
@@ -122,15 +131,13 @@ final class DockerDeployment {
                 && !EndedServices.isProgram(host, spec));
   }
 
-  /** Names the option for Compose's meaning, if a file seems to need it. */
-  static void logHint(String stack, DockerReading reading) {
-    if (!reading.composeKey().isEmpty()) {
-      LOG.warn(
-          "stack={} is read as by docker stack deploy, although only Compose reads its key {}; to"
-              + " run it as docker compose up does, set ComposeOptions.meaning(Meaning.COMPOSE)",
-          stack,
-          reading.composeKey());
-    }
+  private boolean hasOneEngine() {
+    List<ContainerRuntimes> runtimes = host.options().containers();
+    // The engine of a node that does not run is unknown.
+    return (runtimes.size() == 1
+            || (engines.size() == 1
+                && runtimes.stream().allMatch(each -> each.engine().isPresent())))
+        && engines.stream().allMatch(ApplicationEngine::hasOwnNetworks);
   }
 
   private Set<String> names(Predicate<ServiceSpec> filter) {
@@ -140,40 +147,6 @@ final class DockerDeployment {
         .collect(Collectors.toSet());
   }
 
-  /** Returns the reading for the engine, in which programs keep their ordinary specs. */
-  private Stack merged(Stack ordinary, Stack forDocker) {
-    Map<String, ServiceSpec> programs = new HashMap<>();
-    ordinary.services().stream()
-        .filter(spec -> EndedServices.isProgram(host, spec))
-        .forEach(spec -> programs.put(spec.name(), spec));
-    Predicate<Warning> ofProgram =
-        warning ->
-            programs.keySet().stream()
-                .map(name -> "services." + name.substring(ordinary.name().length() + 1) + ".")
-                .anyMatch(warning.path()::startsWith);
-    return new Stack(
-        forDocker.name(),
-        forDocker.services().stream()
-            .map(spec -> programs.getOrDefault(spec.name(), withPullByNode(spec)))
-            .toList(),
-        forDocker.networks(),
-        forDocker.secrets(),
-        forDocker.configs(),
-        forDocker.externals(),
-        Stream.concat(
-                forDocker.warnings().stream().filter(ofProgram.negate()),
-                ordinary.warnings().stream().filter(ofProgram))
-            .toList());
-  }
-
-  /** Leaves a tenant's pull to the node, which uses only the tenant's login. */
-  private ServiceSpec withPullByNode(ServiceSpec spec) {
-    ImageSource source = reading.images().get(spec.name());
-    return host.isTenant() && source != null && source.refreshes()
-        ? spec.withTask(spec.task().withContainer(spec.task().container().withPull(true)))
-        : spec;
-  }
-
   /** Returns the stack to deploy. */
   Stack stack() {
     return stack;
@@ -181,16 +154,90 @@ final class DockerDeployment {
 
   /** Checks whether the deployment may wait for a pull or a build. */
   boolean mayBuild() {
-    return !reading.images().isEmpty();
+    return !images.isEmpty();
   }
 
   CompletionStage<Deployment> run(RequestContext context, Write write) {
-    if (reading.stack() == null && started.isEmpty() && compared.isEmpty()) {
-      return write.submit(context, (tx, deploy) -> deploy.apply(stack));
+    if (fit.builds() && faults.isEmpty()) {
+      host.options().containers().forEach(runtimes -> runtimes.expect(stack));
+    }
+    if (!isProject() && started.isEmpty() && compared.isEmpty()) {
+      return checks.isEmpty()
+          ? write.submit(context, (tx, deploy) -> store(tx, deploy, stack))
+          : askEngine()
+              .thenCompose(
+                  _ -> write.submit(context.renewed(), (tx, deploy) -> store(tx, deploy, stack)));
     }
     Supplier<CompletionStage<Deployment>> steps =
-        () -> host.forUsers(obtainImages()).thenCompose(obtained -> surveyAndWrite(context, write));
+        () ->
+            askEngine()
+                .thenCompose(_ ->
+                    faults.isEmpty() && images.isEmpty()
+                        ? CompletableFuture.completedFuture(true)
+                        : rehearse(context, write))
+                .thenCompose(_ -> host.forUsers(obtainImages()))
+                .thenCompose(_ -> surveyAndWrite(context, write));
     return UpdateCall.send(() -> host.deployments().inOrder(key(), steps));
+  }
+
+  /** Returns a stage that fails if the stack would be refused. This changes nothing. */
+  CompletionStage<Boolean> check(RequestContext context, Write write) {
+    return askEngine().thenCompose(_ -> rehearse(context, write));
+  }
+
+  private boolean isProject() {
+    return host.options().usesDocker()
+        && stack.services().stream().anyMatch(ComposeProject::includes);
+  }
+
+  /** Adds the errors that the objects of the engine show, if the engine answers in time. */
+  private CompletionStage<?> askEngine() {
+    return Optional.of(host.options().containers())
+        .filter(_ -> fit.builds() && !checks.isEmpty())
+        .flatMap(runtimes -> runtimes.getFirst().inventory())
+        .map(listed ->
+            inTime(listed)
+                .thenAccept(engine -> engine.map(checks::faults).ifPresent(faults::addAll)))
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
+  }
+
+  /**
+   * Runs the transaction without committing it. The stage fails if the stack is refused, so that no
+   * image is pulled or built for such a stack.
+   */
+  private CompletionStage<Boolean> rehearse(RequestContext context, Write write) {
+    AtomicBoolean accepted = new AtomicBoolean();
+    return write
+        .submit(
+            context.renewed(),
+            (tx, deploy) -> {
+              accepted.set(false);
+              store(tx, deploy, stack);
+              accepted.set(true);
+              throw new ConflictException("the deployment was only checked");
+            })
+        .handle((_, failure) -> {
+          if (!accepted.get()) {
+            throw new CompletionException(Failures.cause(failure));
+          }
+          return true;
+        });
+  }
+
+  /** Stores a stack, or throws one exception with all its errors. */
+  private Deployment store(Transaction tx, Function<Stack, Deployment> deploy, Stack wanted) {
+    if (faults.isEmpty()) {
+      return Dependents.deploy(tx, wanted, deploy);
+    }
+    ComposeException refused = ComposeException.of(faults, List.of());
+    try {
+      var _ = deploy.apply(wanted);
+    } catch (ComposeException more) {
+      throw refused.with(more);
+    } catch (InvalidSpecException more) {
+      throw refused.with(more.faults());
+    }
+    throw refused;
   }
 
   private String key() {
@@ -200,34 +247,20 @@ final class DockerDeployment {
   private CompletionStage<?> obtainImages() {
     CompletionStage<?> done = CompletableFuture.completedFuture(true);
     Set<List<Object>> obtained = new HashSet<>();
-    for (ServiceSpec spec : stack.services()) {
-      ImageSource source = sourceOf(spec);
-      if (source != null && obtained.add(List.of(spec.task().container().image(), source))) {
+    for (ServiceSpec spec : BuildOrder.of(stack)) {
+      Project.Image source = fit.builds() && fit.isContainer(spec) ? images.get(spec.name()) : null;
+      if (source != null
+          && (source.build() != null || source.refreshes())
+          && obtained.add(List.of(spec.task().container().image(), source))) {
         for (ApplicationEngine engine : engines) {
           done =
-              done.thenCompose(earlier -> engine.obtain(spec, source, this::secret))
+              done.thenCompose(_ -> engine.obtain(spec, source, this::secret))
                   .thenAccept(warning ->
                       Stream.of(warning).filter(text -> !text.isEmpty()).forEach(warnings::add));
         }
       }
     }
     return done;
-  }
-
-  /** Returns how this deployment obtains the image of a service, or null if it does not. */
-  private @Nullable ImageSource sourceOf(ServiceSpec spec) {
-    ImageSource source = reading.images().get(spec.name());
-    if (source == null || EndedServices.isProgram(host, spec)) {
-      return null;
-    } else if (source.build() != null && (host.isTenant() || engines.size() != 1)) {
-      warnings.add(
-          spec.name()
-              + ": nothing is built, because "
-              + (host.isTenant() ? "the stack is a tenant's" : "the nodes do not share one engine")
-              + "; push the image to a registry, and name it in image");
-      source = new ImageSource(source.policy(), null);
-    }
-    return !host.isTenant() && (source.build() != null || source.refreshes()) ? source : null;
   }
 
   private Payload secret(String name) {
@@ -241,17 +274,7 @@ final class DockerDeployment {
   private CompletionStage<Deployment> surveyAndWrite(RequestContext context, Write write) {
     View before = host.known();
     CompletableFuture<Survey> settled = survey(before).toCompletableFuture();
-    CompletableFuture<Optional<Survey>> inTime = new CompletableFuture<>();
-    Timer limit =
-        host.watches().loop().schedule(SURVEY_LIMIT, () -> inTime.complete(Optional.empty()));
-    host.watches().untilClosed(inTime);
-    Callbacks.whenComplete(
-        settled,
-        (survey, failure) -> {
-          limit.cancel();
-          inTime.complete(Optional.ofNullable(survey));
-        });
-    return host.forUsers(inTime)
+    return inTime(settled)
         .thenCompose(survey -> {
           if (survey.isEmpty()) {
             startLater(context, before, settled);
@@ -260,15 +283,30 @@ final class DockerDeployment {
         });
   }
 
+  /** Returns the engine's answer, or an empty result if the request fails or takes too long. */
+  private <T> CompletionStage<Optional<T>> inTime(CompletionStage<T> request) {
+    CompletableFuture<Optional<T>> inTime = new CompletableFuture<>();
+    Timer limit =
+        host.watches().loop().schedule(SURVEY_LIMIT, () -> inTime.complete(Optional.empty()));
+    host.watches().untilClosed(inTime);
+    Callbacks.whenComplete(
+        request,
+        (answer, _) -> {
+          limit.cancel();
+          inTime.complete(Optional.ofNullable(answer));
+        });
+    return host.forUsers(inTime);
+  }
+
   /** Surveys the engines, and then waits until the state has every end that they show. */
   private CompletionStage<Survey> survey(View before) {
-    Set<String> images = new HashSet<>();
-    services(before, compared).forEach(each -> images.add(each.spec().task().container().image()));
-    if (images.isEmpty() && services(before, started).isEmpty() && leftovers(before).isEmpty()) {
+    Set<String> tags = new HashSet<>();
+    services(before, compared).forEach(each -> tags.add(each.spec().task().container().image()));
+    if (tags.isEmpty() && services(before, started).isEmpty() && leftovers(before).isEmpty()) {
       return CompletableFuture.completedFuture(Survey.EMPTY);
     }
     return engines.stream()
-        .map(engine -> engine.survey(images))
+        .map(engine -> engine.survey(tags))
         .reduce((one, other) -> one.thenCombine(other, Survey::plus))
         .map(all -> all.thenCompose(survey -> awaitReports(before, survey)))
         .orElseGet(() -> CompletableFuture.completedFuture(Survey.EMPTY));
@@ -329,7 +367,7 @@ final class DockerDeployment {
     BindFolders folders = new BindFolders();
     if (!host.isTenant()) {
       // A recorded folder that is missing has lost its data, so its tasks must wait.
-      Set<String> unrecorded = new HashSet<>(reading.folders());
+      Set<String> unrecorded = new HashSet<>(stack.project().folders());
       host.known().volumes().forEach(volume -> unrecorded.remove(volume.name()));
       warnings.addAll(folders.create(unrecorded));
     }
@@ -351,16 +389,7 @@ final class DockerDeployment {
 
   private Deployment write(Transaction tx, Function<Stack, Deployment> deploy, Survey survey) {
     List<ServiceSpec> specs = MovedTags.apply(tx, stack.services(), compared, survey);
-    Deployment done =
-        deploy.apply(
-            new Stack(
-                stack.name(),
-                specs,
-                stack.networks(),
-                stack.secrets(),
-                stack.configs(),
-                stack.externals(),
-                stack.warnings()));
+    Deployment done = store(tx, deploy, stack.withServices(specs));
     for (Service service : services(tx, started)) {
       EndedServices.start(tx, service, task -> true);
       EndedServices.resume(tx, service);
@@ -376,9 +405,10 @@ final class DockerDeployment {
   /** Returns the services of the stack that the file no longer has. */
   private List<Service> leftovers(State state) {
     Set<String> written = new HashSet<>(names(spec -> true));
-    written.addAll(reading.omitted());
+    written.addAll(stack.project().omitted());
+    boolean isProject = isProject();
     return state.services().stream()
-        .filter(service -> reading.stack() != null && !service.isRemoved())
+        .filter(service -> isProject && !service.isRemoved())
         .filter(service -> StackRemoval.owns(stack.name(), service))
         .filter(service -> !written.contains(service.name()))
         .sorted(Comparator.comparing(Service::name))

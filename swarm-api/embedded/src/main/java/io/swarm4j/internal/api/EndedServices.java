@@ -4,6 +4,7 @@ import io.swarm4j.Convergence;
 import io.swarm4j.internal.ApplicationEngine.Survey;
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.Dependency;
+import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.Service;
@@ -50,6 +51,16 @@ final class EndedServices {
     String image = ImageSupport.normalized(spec.task().container().image());
     return ImageSupport.best(host.whole().known().nodes(), node -> true, image)
         == ImageSupport.REGISTERED;
+  }
+
+  /** Checks whether any node of the swarm has a container engine. */
+  static boolean hasEngine(Host host) {
+    return !host.options().containers().isEmpty()
+        || host.whole().known().nodes().stream()
+            .anyMatch(node ->
+                node.description()
+                    .plugins()
+                    .contains(new NodeDescription.Plugin("Network", "bridge")));
   }
 
   /** Checks whether the engine shows the end of a task that the state still takes for running. */

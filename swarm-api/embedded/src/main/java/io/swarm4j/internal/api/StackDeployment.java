@@ -6,6 +6,7 @@ import io.swarm4j.compose.ComposeException;
 import io.swarm4j.compose.ComposeFault;
 import io.swarm4j.compose.ExternalReference;
 import io.swarm4j.compose.Stack;
+import io.swarm4j.internal.FormerEngineLabels;
 import io.swarm4j.internal.admission.AdmissionRun;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.NetworkSurroundings;
@@ -30,6 +31,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.orchestrator.internal.FailedStarts;
@@ -175,9 +177,14 @@ final class StackDeployment {
     if (!spec.equals(wanted)) {
       warnings.add(NetworkSurroundings.subnetChangedWarning(tx, wanted));
     }
-    surroundings.isolationWarning(spec).ifPresent(warnings::add);
+    // The engine isolates the containers of a test.
+    if (stack.services().stream().noneMatch(ComposeProject::isContainer)) {
+      surroundings.isolationWarning(spec).ifPresent(warnings::add);
+    }
     Network present = tx.networkNamed(spec.name());
-    if (present != null) {
+    if (present != null && changesOnEngine(present, spec)) {
+      return;
+    } else if (present != null) {
       boolean otherSubnet = present.spec().equals(wanted.withPools(List.of()));
       if (otherSubnet && !spec.pools().isEmpty()) {
         warnings.add(
@@ -206,6 +213,33 @@ final class StackDeployment {
     NetworkSurroundings.macvlanWarning(tx.put(surroundings.newNetwork(tx, ids.network(), spec)))
         .ifPresent(warnings::add);
     created.add("network " + spec.name());
+  }
+
+  /**
+   * Stores a network's new settings for the engine, and returns false if there are none or other
+   * settings differ. The swarm's network stays, and new containers get another network of the
+   * engine.
+   */
+  private boolean changesOnEngine(Network present, NetworkSpec spec) {
+    NetworkSpec stored = present.spec();
+    NetworkSpec next = stored.withLabels(spec.labels()).withEngine(spec.engine());
+    if ((spec.engine() == null
+            && stored.engine() == null
+            && !FormerEngineLabels.areIn(stored.labels()))
+        || !next.equals(
+            spec.withPools(stored.pools()).withIpv6(stored.ipv6()).withOptions(stored.options()))) {
+      return false;
+    }
+    if (!next.equals(stored)) {
+      surroundings
+          .check(tx, next, present.id())
+          .forEach(fault -> faults.add(fault.under(spec.name())));
+      tx.put(
+          new Network(
+              present.id(), present.meta(), next, present.pools(), present.vni(), present.onLan()));
+    }
+    (next.equals(stored) ? unchanged : updated).add("network " + spec.name());
+    return true;
   }
 
   private void secret(SecretSpec spec) {

@@ -77,7 +77,8 @@ public final class StackOwnership {
         stack.secrets().stream().map(spec -> spec.withLabels(labels(spec.labels(), name))).toList(),
         stack.configs().stream().map(spec -> spec.withLabels(labels(spec.labels(), name))).toList(),
         stack.externals(),
-        stack.warnings());
+        stack.warnings(),
+        stack.project());
   }
 
   /**

@@ -9,7 +9,6 @@ import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.compose.Warning;
-import io.swarm4j.internal.DockerReading;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.ReferenceWarnings;
@@ -43,13 +42,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -78,39 +77,23 @@ public record StacksApi(Host host) implements Stacks {
   public Deployment deploy(Path composeFile, ComposeOptions options) {
     ComposeOptions usable =
         host.isTenant() ? options.toBuilder().selfContained(true).build() : options;
-    Stack stack;
-    try {
-      stack = ComposeFile.read(composeFile, usable);
-    } catch (ComposeException refused) {
-      stack =
-          usableRest(refused)
-              .orElseThrow(
-                  () -> refused.rest().map(rest -> withFaults(rest, refused)).orElse(refused));
-    }
-    return deploy(stack);
+    return deploy(read(() -> ComposeFile.read(composeFile, usable)));
   }
 
   @Override
   public Deployment deployText(String text, ComposeOptions options) {
-    Stack stack;
-    try {
-      stack =
-          ComposeFile.read(
-              options.stackName(), text, options.toBuilder().selfContained(true).build());
-    } catch (ComposeException refused) {
-      stack = usableRest(refused).orElseThrow(() -> refused);
-    }
-    return deploy(stack);
+    return deploy(
+        read(() ->
+            ComposeFile.read(
+                options.stackName(), text, options.toBuilder().selfContained(true).build())));
   }
 
-  /**
-   * Returns the stack of a file that only other swarms refuse. Strict mode refuses keys such as
-   * {@code shm_size}, which take effect under {@code docker()}.
-   */
-  private Optional<Stack> usableRest(ComposeException refused) {
-    Optional<Stack> rest = refused.rest().filter(any -> host.options().usesDocker());
-    rest.ifPresent(stack -> DockerDeployment.logHint(stack.name(), DockerReading.of(stack)));
-    return rest.filter(stack -> DockerReading.of(stack).stack() != null);
+  private Stack read(Supplier<Stack> reader) {
+    try {
+      return reader.get();
+    } catch (ComposeException refused) {
+      throw refused.rest().map(rest -> withFaults(rest, refused)).orElse(refused);
+    }
   }
 
   /**
@@ -123,28 +106,32 @@ public record StacksApi(Host host) implements Stacks {
    * @return {@code refused}, extended with any further errors
    */
   private ComposeException withFaults(Stack rest, ComposeException refused) {
-    List<ServiceSpec> together = new ArrayList<>(rest.services());
-    refused.refusedServices().stream()
-        .filter(Names::isDnsLabel)
-        .forEach(name -> together.add(ServiceSpec.of(name, "refused")));
     try {
-      host.join(
-          host.submit(tx -> {
-            deployment(tx, rest, together, ImagePins.NONE).run(Leftovers.KEEP);
-            // Throws to roll back the transaction, because the deployment was run only to find
-            // further errors.
-            throw refused;
-          }));
+      DockerDeployment steps = new DockerDeployment(host, rest, false);
+      List<ServiceSpec> together = new ArrayList<>(steps.stack().services());
+      refused.refusedServices().stream()
+          .filter(Names::isDnsLabel)
+          .forEach(name -> together.add(ServiceSpec.of(name, "refused")));
+      DockerDeployment.Write transaction =
+          (context, around) ->
+              host.submit(
+                  context,
+                  tx ->
+                      around.apply(
+                          tx,
+                          each ->
+                              deployment(tx, each, together, ImagePins.NONE).run(Leftovers.KEEP)));
+      host.join(host.call(context -> steps.check(context, transaction)));
+      return refused;
     } catch (ComposeException more) {
-      return more.composeFaults().equals(refused.composeFaults()) ? refused : refused.with(more);
+      return refused.with(more);
     } catch (InvalidSpecException more) {
       return refused.with(more.faults());
     } catch (SwarmException notNow) {
-      // The additional validation against the swarm's state could not run. Reports the errors
-      // already found in the compose file, which are more useful to the caller than this exception.
+      // The errors in the file are more useful to the caller than the reason why the swarm could
+      // not check the rest.
       return refused;
     }
-    return refused;
   }
 
   private StackDeployment deployment(
@@ -161,12 +148,8 @@ public record StacksApi(Host host) implements Stacks {
 
   @Override
   public CompletionStage<Deployment> deployAsync(Stack stack, Leftovers leftovers) {
-    try {
-      return deployAsync(
-          new DockerDeployment(host, stack, false), each -> each.run(leftovers), logOf(stack));
-    } catch (ComposeException refused) {
-      return CompletableFuture.failedFuture(refused);
-    }
+    return deployAsync(
+        new DockerDeployment(host, stack, false), each -> each.run(leftovers), logOf(stack));
   }
 
   @Override

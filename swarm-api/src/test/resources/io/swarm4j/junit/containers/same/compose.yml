@@ -22,7 +22,7 @@ services:
     restart: unless-stopped
     pull_policy: never
     platform: linux/${ARCH}
-    ports: ["8080"]
+    ports: [{name: web, target: 8080, published: 0, host_ip: 127.0.0.1, protocol: tcp, mode: ingress, app_protocol: http}]
     expose: ["9090"]
     healthcheck: {test: test -e /tmp/hooked, interval: 1s, timeout: 30s, retries: 60}
     post_start:
@@ -31,7 +31,7 @@ services:
         working_dir: /part
         environment: [STEP=first]
       - command: [sh, -c, "echo second > /data/hooked"]
-    tmpfs: ["/tmp:size=16m,mode=1777"]
+    tmpfs: ["/tmp:exec,uid=7,size=16m,mode=1777"]
     volumes: ["data:/data", "./part:/part:ro"]
     ipc: shareable
     mac_address: 02:42:ac:11:00:77
@@ -83,7 +83,12 @@ services:
     secrets: [token]
     volumes:
       - {type: tmpfs, target: /scratch, tmpfs: {size: 8m}}
-      - {type: volume, source: outer, target: /outer, read_only: true}
+      - {type: volume, source: outer, target: /outer, read_only: true, consistency: cached}
+      - {type: volume, source: data, target: /seeded, volume: {nocopy: true, subpath: below}}
+      - {type: bind, source: part, target: /labelled, bind: {selinux: z, create_host_path: true}}
+      - {type: bind, source: part, target: /part, bind: {propagation: rprivate}}
+      - bound:/bound
+    credential_spec: {file: absent.json}
     attach: false
     develop: {watch: [{path: part, action: sync, target: /part}]}
 
@@ -112,7 +117,7 @@ services:
       placement: {constraints: [node.labels.disk == ssd], max_replicas_per_node: 1}
       resources:
         limits: {cpus: "0.25", memory: 64m, pids: 50}
-        reservations: {cpus: "4096", memory: 16m}
+        reservations: {cpus: "4096", memory: 16m, generic_resources: [{discrete_resource_spec: {kind: gpu, value: 1}}]}
       restart_policy: {condition: on-failure, max_attempts: 2}
       update_config: {order: start-first}
       rollback_config: {parallelism: 1}
@@ -124,14 +129,29 @@ services:
       target: client
       args: {GREETING: built}
       labels: {made: here}
+      network: none
+      no_cache: true
+      pull: false
+      secrets: [token]
+      additional_contexts: {extra: part, base: "service:inline"}
     stop_signal: SIGKILL
     labels: {role: client}
-    depends_on: [pair]
+    depends_on: [inline]
+    volumes_from: [inline]
     links: ["db:linked"]
     profiles: [client]
     dns: [127.0.0.9]
-    networks: [default, back, outer]
+    networks: {default: {}, back: {}, outer: {}, dual: {ipv4_address: 192.168.79.9, ipv6_address: "fd00:79::9"}}
     configs: [{source: motto, target: /motto}]
+
+  inline:
+    build: {dockerfile_inline: "FROM localhost/same-base\nRUN echo inline > /inline\nVOLUME /shared\nENTRYPOINT [\"false\"]"}
+    entrypoint: []
+    command: [sleep, "1000"]
+    stop_signal: SIGKILL
+    labels: {role: inline}
+    depends_on: [pair]
+    network_mode: host
     deploy: {mode: global}
 
   absent:
@@ -143,10 +163,25 @@ networks:
   back:
     driver: bridge
     internal: true
+    labels: {role: back}
     ipam:
       config: [{subnet: 192.168.78.0/24}]
   outer: {external: true, name: same-outer}
+  dual:
+    name: same_second
+    labels: {role: dual}
+    attachable: true
+    enable_ipv4: true
+    enable_ipv6: true
+    driver_opts: {com.docker.network.driver.mtu: 1400, com.docker.network.bridge.name: br-same}
+    ipam:
+      driver: default
+      options: {note: kept}
+      config:
+        - {subnet: 192.168.79.0/24, ip_range: 192.168.79.128/25, gateway: 192.168.79.254, aux_addresses: {printer: 192.168.79.5}}
+        - {subnet: "fd00:79::/64", gateway: "fd00:79::1"}
 volumes:
+  bound: {name: same-bound, labels: {role: bound}, driver: local, driver_opts: {type: none, o: bind, device: ./part}}
   outer: {external: true, name: same-outer}
 secrets:
   token: {file: part/app.env}

@@ -1,5 +1,6 @@
 package io.swarm4j.docker.internal.container;
 
+import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.BindOptions;
 import com.github.dockerjava.api.model.BindPropagation;
 import com.github.dockerjava.api.model.DockerObject;
@@ -17,11 +18,17 @@ import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineSettings;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.internal.ComposeProject;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -88,11 +95,38 @@ public final class ContainerMounts {
       if (mount.subpath() != null && !engine.supportsApi(1, 45)) {
         throw tooOld(mount, "a subpath", 26);
       }
-      if (mount.type() == Mount.MountType.TMPFS
-          && !mount.options().isEmpty()
-          && !engine.supportsApi(1, 46)) {
-        throw tooOld(mount, "a tmpfs option", 27);
+      if (LegacyBinds.isNeededFor(mount, engine)) {
+        requireSource(mount, settings);
       }
+    }
+  }
+
+  /**
+   * Fails the task for a missing source of a bind mount, where the engine would create a folder.
+   */
+  static void requireSource(Mount mount, EngineSettings settings) {
+    if (mount.type() == Mount.MountType.BIND
+        && !mount.options().contains(CREATE_SOURCE)
+        && settings.sharesFiles()
+        && Files.notExists(Path.of(String.valueOf(mount.source())))) {
+
+      throw EngineFailures.startFailed(
+          "mount " + mount.target() + ": bind source path does not exist: " + mount.source());
+    }
+  }
+
+  /**
+   * Fails a task if the engine lacks a volume that its compose file declares as external, because
+   * the engine would create an empty one. This method blocks.
+   */
+  public static void requireExternal(Mount mount, EngineConnection engine) {
+    try {
+      engine.calls().inspectVolumeCmd(Objects.requireNonNull(mount.source())).exec();
+    } catch (NotFoundException absent) {
+      throw EngineFailures.startFailed(
+          "the external volume "
+              + mount.source()
+              + " does not exist; create it with docker volume create");
     }
   }
 
@@ -110,8 +144,24 @@ public final class ContainerMounts {
   /**
    * Sets the mounts of a container that is about to be created. On Podman, this method blocks while
    * it creates the missing volumes.
+   *
+   * @param asCompose whether each tmpfs takes the form in which Compose sends it
    */
-  public static void applyTo(HostConfig config, List<Mount> mounts, EngineConnection engine) {
+  public static void applyTo(
+      HostConfig config, List<Mount> all, EngineConnection engine, boolean asCompose) {
+    List<Mount> mounts = new ArrayList<>();
+    Map<String, String> tmpfs = new TreeMap<>();
+    for (Mount mount : all) {
+      if (asCompose && ComposeProject.isSharedMemory(mount)) {
+        config.withShmSize(mount.tmpfsBytes());
+      } else if (mount.type() == Mount.MountType.TMPFS
+          && (asCompose || !mount.options().isEmpty())) {
+        tmpfs.put(mount.target(), tmpfsText(mount));
+      } else {
+        mounts.add(mount);
+      }
+    }
+    config.withTmpFs(tmpfs.isEmpty() ? null : tmpfs);
     if (engine.isPodman()) {
       PodmanMounts.provideVolumes(mounts, engine);
     }
@@ -160,21 +210,36 @@ public final class ContainerMounts {
     if (mount.propagation() != null) {
       options.withPropagation(propagation(mount.propagation()));
     }
+    if (mount.options().stream().anyMatch("z"::equalsIgnoreCase)) {
+      throw EngineFailures.startFailed(
+          "mount "
+              + mount.target()
+              + ": the options z and Z need paths without a colon, and no further option");
+    }
     mount.options().forEach(option -> add(options, option, true));
     return result.withBindOptions(options);
   }
 
   private static TmpfsOptions tmpfs(Mount mount) {
-    TmpfsOptions options =
-        new TmpfsOptions()
-            .withSizeBytes(mount.tmpfsBytes() == 0 ? null : mount.tmpfsBytes())
-            .withMode(mount.tmpfsMode() == 0 ? null : mount.tmpfsMode());
-    if (!mount.options().isEmpty()) {
-      List<List<String>> words =
-          mount.options().stream().map(option -> List.of(option.split("=", 2))).toList();
-      add(options, "Options", words);
+    return new TmpfsOptions()
+        .withSizeBytes(mount.tmpfsBytes() == 0 ? null : mount.tmpfsBytes())
+        .withMode(mount.tmpfsMode() == 0 ? null : mount.tmpfsMode());
+  }
+
+  /** Returns the options of a tmpfs as text, in which every engine takes all of them. */
+  private static String tmpfsText(Mount mount) {
+    List<String> options = new ArrayList<>(mount.options());
+    long bytes = mount.tmpfsBytes();
+    if (bytes > 0) {
+      options.add("size=" + (bytes % (1 << 20) == 0 ? (bytes >> 20) + "m" : bytes));
     }
-    return options;
+    if (mount.tmpfsMode() != 0) {
+      options.add("mode=" + Integer.toOctalString(mount.tmpfsMode()));
+    }
+    if (mount.readOnly()) {
+      options.add("ro");
+    }
+    return String.join(",", options);
   }
 
   private static BindPropagation propagation(String name) {

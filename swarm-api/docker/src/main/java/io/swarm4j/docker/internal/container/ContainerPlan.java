@@ -17,17 +17,20 @@ import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.model.ContainerHostName;
 import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.EngineOptions;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.ResourceRequirements;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.TaskSpec.LogDriver;
+import io.swarm4j.model.internal.ComposeProject;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /**
  * Translates a task's spec into the engine's request to create a container.
@@ -43,7 +46,8 @@ public record ContainerPlan(
     LogDriver logDriver,
     Attachments networks,
     List<Mount> mounts,
-    Map<String, Path> files) {
+    Map<String, Path> files,
+    OtherContainers others) {
 
   /**
    * Returns the settings for one of the engine's networks, without name servers, hosts or ports.
@@ -76,11 +80,20 @@ public record ContainerPlan(
     if (spec.hostname() != null || !networks.mode().equals("host")) {
       command.withHostName(ContainerHostName.of(context.hostname(), spec.hostname() != null));
     }
+    EngineOptions options = spec.effectiveEngine();
+    if (options.domainname() != null) {
+      command.withDomainName(options.domainname());
+    }
+    if (options.macAddress() != null) {
+      command.withMacAddress(options.macAddress());
+    }
     if (spec.platform() != null) {
       command.withPlatform(spec.platform());
     }
     if (!spec.command().isEmpty()) {
       command.withEntrypoint(spec.command());
+    } else if (options.clearsEntrypoint()) {
+      command.withEntrypoint(""); // This removes the entrypoint of the image.
     }
     if (!spec.args().isEmpty()) {
       command.withCmd(spec.args());
@@ -105,7 +118,30 @@ public record ContainerPlan(
         command.withMacAddress(first.linkAddress());
       }
     }
+    if (networks.mode().startsWith("container:")) {
+      join(command, networks.mode());
+    }
     return command;
+  }
+
+  /**
+   * Makes a container use the network of another, and removes the settings that only the owner of a
+   * network namespace may have.
+   *
+   * @param mode the network mode, as {@code container:ID}
+   */
+  public static void join(CreateContainerCmd container, String mode) {
+    HostConfig config = Objects.requireNonNull(container.getHostConfig());
+    Map<String, String> sysctls = new TreeMap<>(Objects.requireNonNull(config.getSysctls()));
+    sysctls.keySet().removeIf(name -> name.startsWith("net."));
+    container.withHostName("").withDomainName("").withMacAddress("").withExposedPorts(List.of());
+    config
+        .withNetworkMode(mode)
+        .withExtraHosts()
+        .withDns(List.of())
+        .withDnsSearch(List.of())
+        .withDnsOptions(List.of())
+        .withSysctls(sysctls);
   }
 
   /**
@@ -165,11 +201,27 @@ public record ContainerPlan(
     List<Mount> all = new ArrayList<>(mounts);
     files.forEach((target, source) ->
         all.add(Mount.bind(source.toString(), target).withReadOnly(!isWritable(target))));
-    ContainerMounts.applyTo(config, all, engine);
+    ContainerMounts.applyTo(config, all, engine, ComposeProject.includes(context.service()));
     AssignedDevices.addTo(config, context.task().assigned());
     dns(config);
     resources(config);
+    engineOptions(config, spec.effectiveEngine());
     return config;
+  }
+
+  private void engineOptions(HostConfig config, EngineOptions options) {
+    config
+        .withIpcMode(others.namespace(context, "ipc", options.ipc()))
+        .withPidMode(others.namespace(context, "pid", options.pid()))
+        .withCgroupnsMode(options.cgroup())
+        .withRuntime(options.runtime())
+        .withCpusetCpus(options.cpuset())
+        .withCpuShares(options.cpuShares() == 0 ? null : options.cpuShares())
+        .withCpuQuota(options.cpuQuota() == 0 ? null : options.cpuQuota())
+        .withCpuPeriod(options.cpuPeriod() == 0 ? null : options.cpuPeriod());
+    if (options.memoryReservation() > 0) {
+      config.withMemoryReservation(options.memoryReservation());
+    }
   }
 
   private void dns(HostConfig config) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.ConflictException;
+import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Frame;
 import com.github.dockerjava.api.model.Ports;
@@ -82,6 +83,24 @@ public record EngineContainers(EngineConnection engine) {
 
   public InspectContainerResponse inspect(String id) {
     return engine.calls().inspectContainerCmd(id).exec();
+  }
+
+  /** Returns the id of the container whose network a container uses, or null if it has its own. */
+  public static @Nullable String sharedNetwork(InspectContainerResponse found) {
+    String mode = String.valueOf(found.getHostConfig().getNetworkMode());
+    return mode.startsWith("container:") ? mode.substring("container:".length()) : null;
+  }
+
+  /**
+   * Returns the container whose network a container uses, which is normally that container itself.
+   */
+  public InspectContainerResponse networkOwner(InspectContainerResponse found) {
+    String owner = sharedNetwork(found);
+    try {
+      return owner == null ? found : inspect(owner);
+    } catch (NotFoundException removed) {
+      return found;
+    }
   }
 
   /**

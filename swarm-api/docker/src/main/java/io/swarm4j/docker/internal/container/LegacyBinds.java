@@ -13,7 +13,8 @@ import java.util.Objects;
 
 /**
  * Converts mounts to entries of the Engine API's older list {@code Binds}. Only there does Podman
- * honour {@code nocopy}, and does every engine create the missing source of a bind mount.
+ * honour {@code nocopy}, and does every engine create the missing source of a bind mount or give it
+ * a label of SELinux.
  */
 final class LegacyBinds {
   private LegacyBinds() {}
@@ -24,7 +25,8 @@ final class LegacyBinds {
       return engine.isPodman() && mount.noCopy() && mount.subpath() == null;
     }
     return mount.type() == Mount.MountType.BIND
-        && mount.options().equals(List.of(ContainerMounts.CREATE_SOURCE))
+        && !mount.options().isEmpty()
+        && List.of(ContainerMounts.CREATE_SOURCE, "z", "Z").containsAll(mount.options())
         && String.valueOf(mount.source()).startsWith("/")
         && !(mount.source() + mount.target()).contains(":");
   }
@@ -35,7 +37,9 @@ final class LegacyBinds {
         mount.source(),
         new Volume(mount.target()),
         AccessMode.fromBoolean(!mount.readOnly()),
-        SELContext.DEFAULT,
+        mount.options().contains("z")
+            ? SELContext.shared
+            : mount.options().contains("Z") ? SELContext.single : SELContext.DEFAULT,
         isVolume ? true : null,
         PropagationMode.fromString(
             isVolume

@@ -8,8 +8,6 @@ import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineSettings;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Mount.MountType;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -27,7 +25,7 @@ final class PodmanMounts {
   private static final Pattern SEPARATOR = Pattern.compile("[,\"\\r\\n]");
 
   private static final Set<String> SUPPORTED_OPTIONS =
-      Set.of("NonRecursive", "ReadOnlyNonRecursive", ContainerMounts.CREATE_SOURCE);
+      Set.of("NonRecursive", "ReadOnlyNonRecursive", ContainerMounts.CREATE_SOURCE, "z", "Z");
 
   private PodmanMounts() {}
 
@@ -38,7 +36,7 @@ final class PodmanMounts {
       String source = Objects.requireNonNullElse(mount.source(), "");
       requirePlain(mount.target(), source + mount.target());
       for (String option : mount.options()) {
-        if (!SUPPORTED_OPTIONS.contains(option)) {
+        if (mount.type() != MountType.TMPFS && !SUPPORTED_OPTIONS.contains(option)) {
           throw unsupported(mount.target(), "the option " + option);
         }
       }
@@ -51,15 +49,7 @@ final class PodmanMounts {
       if (mount.noCopy() && mount.target().contains(":")) {
         throw unsupported(mount.target(), "nocopy for a path with a colon");
       }
-      if (mount.type() == MountType.BIND
-          && !mount.options().contains(ContainerMounts.CREATE_SOURCE)
-          && engine.sharesFiles()
-          // Rejects a missing source here, because Podman would create an empty directory instead
-          // of failing.
-          && Files.notExists(Path.of(source))) {
-        throw EngineFailures.startFailed(
-            "mount " + mount.target() + ": bind source path does not exist: " + source);
-      }
+      ContainerMounts.requireSource(mount, engine);
     }
   }
 

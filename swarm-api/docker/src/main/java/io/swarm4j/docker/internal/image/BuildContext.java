@@ -1,20 +1,25 @@
 package io.swarm4j.docker.internal.image;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.swarm4j.archive.internal.FolderArchives;
 import io.swarm4j.archive.internal.TarEntry;
 import io.swarm4j.archive.internal.TarWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URI;
+import java.net.URLDecoder;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -26,14 +31,15 @@ import java.util.stream.Stream;
  * Packs the folder of an image build into a tar archive, without what {@code .dockerignore} names.
  */
 final class BuildContext {
-  /** The name of the Dockerfile in the archive. The real file may lie outside of the folder. */
-  static final String DOCKERFILE = ".swarm4j.dockerfile";
+  /** The name in the archive of a Dockerfile that is not a file of the folder. */
+  private static final String DOCKERFILE = ".swarm4j.dockerfile";
 
   private static final String IGNORE_FILE = ".dockerignore";
   private static final Pattern WILDCARD =
       Pattern.compile("\\*\\*/?|[*?]|\\[(?:\\\\.|[^]\\\\])+]|\\\\?.", Pattern.DOTALL);
 
   private final Path folder;
+  private final Path dockerfile;
   private final List<Rule> rules = new ArrayList<>();
 
   /** A line of {@code .dockerignore}, which also applies to the content of a matching folder. */
@@ -46,6 +52,7 @@ final class BuildContext {
    */
   BuildContext(Path folder, Path dockerfile) throws IOException {
     this.folder = folder.toRealPath();
+    this.dockerfile = Files.exists(dockerfile) ? dockerfile.toRealPath() : dockerfile;
     Path own = Path.of(dockerfile + IGNORE_FILE);
     Path file = Files.exists(own) ? own : folder.resolve(IGNORE_FILE);
     String text = Files.exists(file) ? new String(Files.readAllBytes(file), UTF_8) : "";
@@ -129,69 +136,80 @@ final class BuildContext {
     return excluded;
   }
 
-  /** Writes the archive, with the given text as the file {@link #DOCKERFILE}. */
-  void write(String dockerfile, OutputStream out) throws IOException {
+  /** Writes the archive, and returns the path in it of the Dockerfile with the given text. */
+  String write(String text, OutputStream out) throws IOException {
+    byte[] content = text.getBytes(UTF_8);
+    String path = dockerfile.startsWith(folder) ? TarEntry.text(rawPath(dockerfile)) : "";
+    boolean isPacked =
+        !path.isEmpty()
+            && !isExcluded(path)
+            && Files.isRegularFile(dockerfile)
+            && Arrays.equals(content, Files.readAllBytes(dockerfile));
     try (out) {
       TarWriter tar = new TarWriter(out);
-      addChildren(folder, "", tar);
-      // The engine deletes an ignored Dockerfile from the context, so COPY does not see the copy.
-      tar.add(generated(DOCKERFILE), dockerfile.getBytes(UTF_8));
-      tar.add(generated(IGNORE_FILE), (DOCKERFILE + "\n" + IGNORE_FILE).getBytes(UTF_8));
+      addChildren(folder, isPacked ? "" : IGNORE_FILE, tar);
+      if (!isPacked) {
+        // The engine deletes an ignored Dockerfile from the context, so COPY does not see the copy.
+        tar.add(generated(DOCKERFILE), content);
+        tar.add(generated(IGNORE_FILE), (DOCKERFILE + "\n" + IGNORE_FILE).getBytes(UTF_8));
+      }
       tar.finish();
     }
+    return isPacked ? path : DOCKERFILE;
   }
 
   private static TarEntry generated(String name) {
     return TarEntry.of(name, TarEntry.Kind.FILE, 0644, Instant.EPOCH);
   }
 
-  private void addChildren(Path parent, String prefix, TarWriter tar) throws IOException {
+  /**
+   * Returns the bytes of a path within the folder. Unlike its text, its URI has them in any locale.
+   */
+  private String rawPath(Path file) {
+    String encoded = file.toUri().getRawPath().substring(folder.toUri().getRawPath().length());
+    return URLDecoder.decode(
+            URI.create("file:/" + encoded)
+                .toASCIIString()
+                .substring("file:/".length())
+                .replace("+", "%2B"),
+            ISO_8859_1)
+        .replaceFirst("/$", "");
+  }
+
+  private void addChildren(Path parent, String skipped, TarWriter tar) throws IOException {
     List<Path> children;
     try (Stream<Path> listed = Files.list(parent)) {
       children = listed.sorted().toList();
     }
     for (Path child : children) {
-      String path = prefix + child.getFileName();
-      boolean included = !isExcluded(path) && !path.equals(IGNORE_FILE);
+      String path = rawPath(child);
+      boolean included = !isExcluded(TarEntry.text(path)) && !path.equals(skipped);
       if (included) {
         addEntry(child, path, tar);
       }
       // An exception such as !target/app.jar can include a file of an excluded folder.
       if (Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)
           && (included || (Files.isReadable(child) && !rules.stream().allMatch(Rule::excludes)))) {
-        addChildren(child, path + "/", tar);
+        addChildren(child, skipped, tar);
       }
     }
   }
 
   private static void addEntry(Path file, String path, TarWriter tar) throws IOException {
-    BasicFileAttributes kind =
-        Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-    Instant modified = Instant.ofEpochSecond(kind.lastModifiedTime().toInstant().getEpochSecond());
-    if (kind.isSymbolicLink()) {
-      tar.add(
-          TarEntry.of(path, TarEntry.Kind.SYMBOLIC_LINK, 0644, modified)
-              .withLink(TarEntry.raw(Files.readSymbolicLink(file).toString())),
-          InputStream.nullInputStream());
-    } else if (kind.isDirectory()) {
-      tar.add(
-          TarEntry.of(path, TarEntry.Kind.FOLDER, mode(file), modified),
-          InputStream.nullInputStream());
-    } else if (kind.isRegularFile()) {
-      try (InputStream content = Files.newInputStream(file)) {
-        tar.add(
-            TarEntry.of(path, TarEntry.Kind.FILE, mode(file), modified).withSize(kind.size()),
-            content);
-      }
+    if (Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+        .isOther()) {
+      return;
     }
-  }
-
-  private static int mode(Path file) throws IOException {
-    try {
-      String letters = PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
-      return Integer.parseInt(letters.replaceAll("[rwx]", "1").replace('-', '0'), 2);
-    } catch (UnsupportedOperationException windows) {
-      return 0755; // The docker CLI for Windows also makes every file executable.
+    TarEntry found = FolderArchives.entry(file, "");
+    TarEntry entry =
+        found
+            .withPath(path)
+            .withUid(0)
+            .withGid(0)
+            .withModified(found.modified().truncatedTo(ChronoUnit.SECONDS));
+    try (InputStream content =
+        entry.size() > 0 ? Files.newInputStream(file) : InputStream.nullInputStream()) {
+      tar.add(entry, content);
     }
   }
 }

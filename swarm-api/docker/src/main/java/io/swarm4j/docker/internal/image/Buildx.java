@@ -2,13 +2,15 @@ package io.swarm4j.docker.internal.image;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.swarm4j.compose.Project;
 import io.swarm4j.docker.EngineAddress;
-import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.time.internal.Subprocess;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,7 +96,7 @@ record Buildx(List<String> program, EngineAddress engine) {
    */
   Optional<String> build(ImageBuild.Request request, Consumer<String> output)
       throws IOException, InterruptedException {
-    EngineOptions.Build build = request.section();
+    Project.Build build = request.section();
     // Only the user can read this folder, which also holds the secrets during the build.
     Path folder = Files.createTempDirectory("swarm4j-build-");
     Path id = folder.resolve("id");
@@ -119,6 +121,10 @@ record Buildx(List<String> program, EngineAddress engine) {
             "--secret=" + csvField("id=" + secret.getKey()) + "," + csvField("src=" + content));
       }
       words.addAll(List.of("--", build.context()));
+      if (!words.stream().allMatch(Buildx::survivesAsArgument)) {
+        output.accept("the JVM cannot pass the build's arguments or labels; use a UTF-8 locale");
+        return Optional.empty();
+      }
       return run(command(words), log, output) == 0
           ? Optional.of(Files.readString(id).strip())
           : Optional.empty();
@@ -127,14 +133,25 @@ record Buildx(List<String> program, EngineAddress engine) {
     }
   }
 
+  /** Checks a word against the JVM's locale, because Unix would get "?" for other characters. */
+  static boolean survivesAsArgument(String word) {
+    return File.separatorChar != '/'
+        || Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"), UTF_8)
+            .newEncoder()
+            .canEncode(word);
+  }
+
   private static String csvField(String text) {
     return text.matches("[^,\"]*") ? text : "\"" + text.replace("\"", "\"\"") + "\"";
   }
 
-  private static List<String> options(EngineOptions.Build build, String platform) {
+  private static List<String> options(Project.Build build, String platform) {
     List<String> words = new ArrayList<>();
     build.args().forEach((name, value) -> words.add("--build-arg=" + name + "=" + value));
     build.labels().forEach((name, value) -> words.add("--label=" + name + "=" + value));
+    build
+        .additionalContexts()
+        .forEach((name, source) -> words.add("--build-context=" + name + "=" + source));
     Stream.of(
             "--target=" + build.target(), "--network=" + build.network(), "--platform=" + platform)
         .filter(option -> !option.endsWith("="))

@@ -2,9 +2,8 @@ package io.swarm4j.docker.internal.image;
 
 import com.github.dockerjava.api.command.InspectImageResponse;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.compose.Project;
 import io.swarm4j.docker.internal.client.EngineConnection;
-import io.swarm4j.internal.EngineOptions;
-import io.swarm4j.internal.ImageSource;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceSpec;
@@ -27,15 +26,17 @@ public record DeployedImages(EngineConnection engine, EngineImages images, Loop 
    * @return a warning, or an empty string
    * @throws UnavailableException if the build fails
    */
-  public String obtain(ServiceSpec service, ImageSource source, Function<String, Payload> secrets)
+  public String obtain(ServiceSpec service, Project.Image source, Function<String, Payload> secrets)
       throws InterruptedException {
     String name = service.task().container().image();
     String platform = Objects.requireNonNullElse(service.task().container().platform(), "");
     Optional<InspectImageResponse> present =
         images.find(name).filter(image -> EngineImages.runsOn(image, platform));
-    EngineOptions.Build build = source.build();
+    Project.Build build = source.build();
     String warning = "";
-    if (present.isEmpty() ? source.mayPull() : isDue(name, present.get(), source.policy())) {
+    if (present.isEmpty()
+        ? source.mayPull()
+        : source.mayPull() && isDue(name, present.get(), source.pullPolicy())) {
       try (ProgressLog progress = new ProgressLog("pulling " + name, loop)) {
         images.pull(
             service,
@@ -52,7 +53,7 @@ public record DeployedImages(EngineConnection engine, EngineImages images, Loop 
                     + EngineImages.detail(failed);
       }
     }
-    if (build != null && (present.isEmpty() || source.policy().equals("build"))) {
+    if (build != null && (present.isEmpty() || source.pullPolicy().equals("build"))) {
       try (ProgressLog progress = new ProgressLog("building " + name, loop)) {
         ImageBuild.run(
             engine, images, new ImageBuild.Request(name, build, platform, secrets), progress::note);

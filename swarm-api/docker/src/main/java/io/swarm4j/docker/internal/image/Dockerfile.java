@@ -2,7 +2,7 @@ package io.swarm4j.docker.internal.image;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.compose.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,11 +45,11 @@ record Dockerfile(String text) {
   private static final Pattern VARIABLE =
       Pattern.compile("\\$(?:(\\w+)|\\{(\\w+)(?::?-([^}]*))?})");
 
-  static boolean isRemote(EngineOptions.Build build) {
+  static boolean isRemote(Project.Build build) {
     return build.context().matches(".*://.*|git@.*");
   }
 
-  static Dockerfile of(EngineOptions.Build build) throws IOException {
+  static Dockerfile of(Project.Build build) throws IOException {
     if (isRemote(build) || !build.dockerfileInline().isEmpty()) {
       return new Dockerfile(build.dockerfileInline());
     }

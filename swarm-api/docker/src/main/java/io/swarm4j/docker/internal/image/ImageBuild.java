@@ -5,11 +5,11 @@ import com.github.dockerjava.api.command.BuildImageCmd;
 import com.github.dockerjava.api.model.AuthConfigurations;
 import com.github.dockerjava.api.model.BuildResponseItem;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.compose.Project;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineStream;
 import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.store.seal.FileErrors;
@@ -65,10 +65,7 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
    * @param secrets returns the content of the secret that has a given name in the swarm
    */
   public record Request(
-      String tag,
-      EngineOptions.Build section,
-      String platform,
-      Function<String, Payload> secrets) {}
+      String tag, Project.Build section, String platform, Function<String, Payload> secrets) {}
 
   /**
    * Builds and tags an image, and returns a reference to it. This method blocks.
@@ -96,7 +93,12 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
     Map<String, String> arguments = request.section().args();
     Dockerfile file = Dockerfile.of(request.section());
     ImageBuild classic = new ImageBuild(progress);
-    if (engine.isPodman()) { // Podman's own builder understands the syntax of BuildKit.
+    boolean hasContexts = !request.section().additionalContexts().isEmpty();
+    if (engine.isPodman() && hasContexts) {
+      throw failure(
+          tag,
+          "Podman's API cannot take additional_contexts; name the image with the key image, and build it first");
+    } else if (engine.isPodman()) { // Podman's own builder understands the syntax of BuildKit.
       if (!request.section().secrets().isEmpty()) {
         warn(
             "Podman builds "
@@ -109,7 +111,8 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
     // BuildKit would take an id for a name, and look it up in a registry.
     boolean namesId = file.images(arguments).stream().anyMatch(IMAGE_ID.asMatchPredicate());
     Optional<Buildx> buildx = namesId ? Optional.empty() : Buildx.find(engine.address());
-    Optional<String> syntax = file.buildKitSyntax(arguments);
+    Optional<String> syntax =
+        hasContexts ? Optional.of("additional_contexts") : file.buildKitSyntax(arguments);
     if (buildx.isEmpty()) {
       String remedy = namesId ? "name its base images by tag instead of by id" : GET_BUILDKIT;
       if (syntax.isPresent()) {
@@ -144,7 +147,7 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
   private void runClassic(
       EngineConnection engine, EngineImages images, Request request, Dockerfile file)
       throws IOException, InterruptedException {
-    EngineOptions.Build build = request.section();
+    Project.Build build = request.section();
     String context = build.context();
     try (Closeables resources = new Closeables()) {
       BuildImageCmd command = engine.streams().buildImageCmd();
@@ -155,11 +158,12 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
       } else {
         Path archive = Files.createTempFile("swarm4j-build-", ".tar");
         resources.own(() -> Files.delete(archive));
-        new BuildContext(Path.of(context), Path.of(context).resolve(build.dockerfile()))
-            .write(file.text(), new BufferedOutputStream(Files.newOutputStream(archive)));
+        String dockerfile =
+            new BuildContext(Path.of(context), Path.of(context).resolve(build.dockerfile()))
+                .write(file.text(), new BufferedOutputStream(Files.newOutputStream(archive)));
         command
             .withTarInputStream(resources.own(Files.newInputStream(archive)))
-            .withDockerfilePath(BuildContext.DOCKERFILE)
+            .withDockerfilePath(dockerfile)
             .withBuildAuthConfigs(logins(images, file, build));
       }
       for (String name : file.platformArguments()) {
@@ -209,7 +213,7 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
   }
 
   private static AuthConfigurations logins(
-      EngineImages images, Dockerfile file, EngineOptions.Build build) {
+      EngineImages images, Dockerfile file, Project.Build build) {
     AuthConfigurations logins = new AuthConfigurations();
     file.images(build.args()).stream()
         .filter(base -> build.pull() || images.find(base).isEmpty())
@@ -217,7 +221,7 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
     return logins;
   }
 
-  private static void configure(BuildImageCmd command, EngineOptions.Build build, String platform) {
+  private static void configure(BuildImageCmd command, Project.Build build, String platform) {
     command
         .withRemove(true)
         .withForcerm(true)

@@ -79,7 +79,7 @@ final class DiskErasure {
       return;
     }
     CreateContainerCmd command = session.helper("erase");
-    ContainerMounts.applyTo(Objects.requireNonNull(command.getHostConfig()), mounts, engine);
+    ContainerMounts.applyTo(Objects.requireNonNull(command.getHostConfig()), mounts, engine, false);
     HelperContainer helper = session.start(command, Map.of());
     try (helper) {
       for (Mount mount : mounts) {

@@ -14,7 +14,6 @@ import io.swarm4j.docker.internal.container.NamedNetworks;
 import io.swarm4j.docker.internal.container.SessionLock;
 import io.swarm4j.docker.internal.helper.HelperContainer;
 import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec;
 import java.io.IOException;
@@ -23,7 +22,6 @@ import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -132,14 +130,6 @@ final class EngineSession implements AutoCloseable {
     return NamedNetworks.shortened("swarm4j-" + id + "-" + inSwarm.replaceAll("[^\\w.-]", "_"));
   }
 
-  /** Returns the id of a running container of a service, or an empty result if there is none. */
-  Optional<String> runningContainer(String service) {
-    return engine.list("/containers/json?", "label", LABEL + "=" + id).stream()
-        .filter(each -> each.at("/Labels/com.docker.swarm.service.name").asText().equals(service))
-        .map(each -> each.path("Id").asText())
-        .findFirst();
-  }
-
   /** Returns the command that creates a helper container of this session. */
   CreateContainerCmd helper(String purpose) {
     return HelperContainer.command(engine, helperImage)
@@ -168,34 +158,28 @@ final class EngineSession implements AutoCloseable {
 
   /** Returns the name of the engine's network that stands for a network of the swarm. */
   String network(Network network) {
-    // A tenant's labels are ignored, because they could name any network of the engine.
-    EngineOptions.OfNetwork settings =
-        EngineOptions.OfNetwork.of(network.scope().isEmpty() ? network.spec().labels() : Map.of());
-    String external = settings.external();
-    return external.isEmpty()
-        ? networks.computeIfAbsent(
-            name(network.name() + "-" + network.id().toString().substring(0, 6)),
-            name -> createNetwork(name, network.spec(), settings))
-        : external;
+    NetworkSpec spec = NamedNetworks.specOf(network);
+    String external = NamedNetworks.external(spec, engine);
+    return external != null
+        ? external
+        : networks.computeIfAbsent(
+            name(
+                network.name()
+                    + "-"
+                    + network.id().toString().substring(0, 6)
+                    + NamedNetworks.version(spec)),
+            name -> createNetwork(name, spec));
   }
 
   /** Returns the name of the engine's network for the tasks of a scope that have no network. */
   String defaultNetwork(String scope) {
     return networks.computeIfAbsent(
-        name(scope + "-unattached"),
-        name ->
-            createNetwork(
-                name, NetworkSpec.overlay("default"), EngineOptions.OfNetwork.of(Map.of())));
+        name(scope + "-unattached"), name -> createNetwork(name, NetworkSpec.overlay("default")));
   }
 
-  private String createNetwork(String name, NetworkSpec spec, EngineOptions.OfNetwork settings) {
-    ObjectNode request = NamedNetworks.request(name, spec.internal(), labels());
-    if (!settings.subnet().isEmpty()) {
-      ObjectNode pool = request.putObject("IPAM").putArray("Config").addObject();
-      pool.put("Subnet", settings.subnet())
-          .put("Gateway", settings.gateway())
-          .put("IPRange", settings.ipRange());
-    }
+  private String createNetwork(String name, NetworkSpec spec) {
+    ObjectNode request = NamedNetworks.request(name, spec, labels());
+
     EngineConnection.Answer answer = engine.post("/networks/create", request);
     if (answer.status() >= 300) {
       throw EngineFailures.startFailed(

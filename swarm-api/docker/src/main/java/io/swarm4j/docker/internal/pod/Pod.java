@@ -103,7 +103,6 @@ final class Pod {
         && diskForSuccessor() != null
         && (namespace == null || !namespace.helper().ended().isDone())
         && task.service().task().equals(creator.service().task())
-        && PodPlan.of(task).settings().equals(PodPlan.of(creator).settings())
         && task.files().equals(creator.files());
   }
 

@@ -1,7 +1,6 @@
 package io.swarm4j.docker.internal.pod;
 
 import com.github.dockerjava.api.command.InspectImageResponse;
-import com.github.dockerjava.api.exception.NotFoundException;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
@@ -15,11 +14,11 @@ import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Mount.MountType;
 import io.swarm4j.model.MountBuilder;
+import io.swarm4j.model.internal.ComposeProject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,9 +72,7 @@ final class PodMounts {
     }
     inherited.forEach(mount -> byTarget.put(folder(mount.target()), mount));
     ContainerMounts.of(task).forEach(mount -> byTarget.put(folder(mount.target()), mount));
-    Set<String> inMemory = new HashSet<>();
-    PodPlan.of(task).settings().tmpfs().keySet().forEach(target -> inMemory.add(folder(target)));
-    byTarget.keySet().removeAll(inMemory);
+
     for (Mount mount : byTarget.values()) {
       if (inherited.contains(mount)) {
         mounts.add(mount);
@@ -84,7 +81,7 @@ final class PodMounts {
       }
     }
     shareable = mounts.stream().filter(mount -> mount.type() != MountType.TMPFS).toList();
-    planFiles(Stream.concat(byTarget.keySet().stream(), inMemory.stream()).toList());
+    planFiles(List.copyOf(byTarget.keySet()));
     ContainerMounts.requireSupported(mounts, task.files(), engine, EngineSettings.DEFAULT);
   }
 
@@ -103,7 +100,7 @@ final class PodMounts {
     String source = Objects.requireNonNullElse(mount.source(), "");
     if (mount.type() == MountType.VOLUME && source.isEmpty()) {
       mounts.add(owned(mount, disk + "-" + mount.target()));
-    } else if (mount.type() == MountType.VOLUME && !isExternal(mount, source)) {
+    } else if (mount.type() == MountType.VOLUME && !isExternal(mount)) {
       Mount volume = owned(mount, source);
       mounts.add(volume);
       // A volume with driver options can stand for a folder of the user, which must not be erased.
@@ -131,20 +128,16 @@ final class PodMounts {
     return mount.withSource(session.name(name)).withLabels(labels);
   }
 
-  /** Checks whether a compose file uses a volume that it does not define. */
-  private boolean isExternal(Mount mount, String name) {
-    if (task.scope() != null
-        || !task.service().labels().containsKey(Stack.NAMESPACE_LABEL)
-        || mount.labels().containsKey(Stack.NAMESPACE_LABEL)) {
-      return false;
+  /** Checks whether a compose file uses a volume that it does not define, which must then exist. */
+  private boolean isExternal(Mount mount) {
+    boolean external =
+        task.scope() == null
+            && task.service().labels().containsKey(Stack.NAMESPACE_LABEL)
+            && ComposeProject.isExternal(mount);
+    if (external) {
+      ContainerMounts.requireExternal(mount, engine);
     }
-    try {
-      engine.calls().inspectVolumeCmd(name).exec();
-      return true;
-    } catch (NotFoundException absent) {
-      throw EngineFailures.startFailed(
-          "the external volume " + name + " does not exist; create it with docker volume create");
-    }
+    return external;
   }
 
   private void planFiles(List<String> mounted) throws IOException {

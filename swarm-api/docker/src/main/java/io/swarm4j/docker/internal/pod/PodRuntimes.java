@@ -18,12 +18,16 @@ import io.swarm4j.docker.internal.client.EngineDiscovery;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerAdmission;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.container.EngineInventory;
 import io.swarm4j.docker.internal.helper.HelperImage;
 import io.swarm4j.docker.internal.image.PulledImages;
+import io.swarm4j.internal.BuildOrder;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.ContainerRuntimes;
+import io.swarm4j.internal.FormerEngineLabels;
 import io.swarm4j.internal.Losses;
 import io.swarm4j.internal.PacketFaults;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Secret;
@@ -41,6 +45,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +71,7 @@ public final class PodRuntimes implements ContainerRuntimes {
 
   private final Time time;
   private final List<ServiceSpec> services;
+  private final List<Stack> stacks;
   private final Map<String, Payload> secrets = new HashMap<>();
   private final Supplier<EngineConnection> engines;
   private final CompletableFuture<Connected> connected = new CompletableFuture<>();
@@ -89,7 +95,8 @@ public final class PodRuntimes implements ContainerRuntimes {
   public PodRuntimes(Time time, List<Stack> stacks, Supplier<EngineConnection> engines) {
     this.time = time;
     this.engines = engines;
-    this.services = stacks.stream().flatMap(stack -> stack.services().stream()).toList();
+    this.services = stacks.stream().flatMap(stack -> BuildOrder.of(stack).stream()).toList();
+    this.stacks = stacks;
     stacks.forEach(
         stack -> stack.secrets().forEach(secret -> secrets.put(secret.name(), secret.data())));
   }
@@ -112,6 +119,7 @@ public final class PodRuntimes implements ContainerRuntimes {
       String id = HexFormat.of().toHexDigits(time.newChance().nextLong()).substring(0, 10);
       ContainerTools tools = resources.own(newTools());
       SessionImages images = new SessionImages(tools, this::secret);
+      stacks.forEach(images::expect);
       connected.complete(
           new Connected(
               tools,
@@ -227,7 +235,7 @@ public final class PodRuntimes implements ContainerRuntimes {
     Map<Boolean, List<ServiceSpec>> byBuild =
         services.stream()
             .filter(service -> ProgramFronts.isContainer(service, view))
-            .collect(Collectors.partitioningBy(SessionImages::isBuilt));
+            .collect(Collectors.partitioningBy(own.images()::isBuilt));
     List<ServiceSpec> built = byBuild.getOrDefault(true, List.of());
     Set<String> builtImages = built.stream().map(PodRuntimes::image).collect(Collectors.toSet());
     Map<ServiceSpec, Future<?>> pulls = new LinkedHashMap<>();
@@ -244,7 +252,7 @@ public final class PodRuntimes implements ContainerRuntimes {
             pull.getValue(),
             "; correct the image's name, or log in to its registry");
       }
-      // The builds run in the order of the file, because one image can be the base of another.
+
       for (ServiceSpec service : built) {
         await(service, own.tools().work().call(() -> own.images().of(service)), "");
       }
@@ -288,6 +296,16 @@ public final class PodRuntimes implements ContainerRuntimes {
   @Override
   public Runtime create(NodeOptions node, Time ofNode, Loop loop) {
     return new OfNode(parts());
+  }
+
+  @Override
+  public Optional<CompletionStage<Inventory>> inventory() {
+    return Optional.of(EngineInventory.of(parts().tools()));
+  }
+
+  @Override
+  public void expect(Stack stack) {
+    parts().images().expect(stack);
   }
 
   @Override
@@ -342,7 +360,28 @@ public final class PodRuntimes implements ContainerRuntimes {
       if (context.scope() != null) {
         ContainerAdmission.admit(AdmissionPolicy.STANDARD, context);
       }
-      PodTask task = new PodTask(context, parts, tasks::remove);
+      // A tenant's labels are ignored, because they would let it choose privileges.
+      ServiceSpec spec =
+          context.scope() != null
+              ? context.service()
+              : FormerEngineLabels.applyTo(
+                  context.service(), context.networks().stream().map(Network::spec).toList());
+      PodTask task =
+          new PodTask(
+              new TaskContext(
+                  context.task(),
+                  spec,
+                  context.name(),
+                  context.env(),
+                  context.hostname(),
+                  context.files(),
+                  context.names(),
+                  context.nodeAddress(),
+                  context.scope(),
+                  context.checksImage(),
+                  context.networks()),
+              parts,
+              tasks::remove);
       tasks.add(task);
       return task;
     }

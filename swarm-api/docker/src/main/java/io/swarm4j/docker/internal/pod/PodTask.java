@@ -16,6 +16,7 @@ import io.swarm4j.docker.internal.container.ContainerLogReading;
 import io.swarm4j.docker.internal.container.ContainerMeter;
 import io.swarm4j.docker.internal.container.DockerHealthChecks;
 import io.swarm4j.docker.internal.container.EngineTask;
+import io.swarm4j.docker.internal.container.StartHooks;
 import io.swarm4j.docker.internal.image.ImageStore;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.ContainerSpec;
@@ -124,7 +125,8 @@ final class PodTask extends EngineTask {
         context.scope() == null
             ? parts.images().of(context.service())
             : tools.images().ensure(context, progress -> {}, cancel -> {});
-    if (parts.pods().isFirstOfSlot(context) && !PodPlan.of(context).needsOtherContainers()) {
+    if (parts.pods().isFirstOfSlot(context)
+        && spec().effectiveEngine().sharedServices().isEmpty()) {
       claim();
     }
   }
@@ -177,7 +179,7 @@ final class PodTask extends EngineTask {
       throw startFailed(failure);
     }
     openLog();
-    tools.hostNames().watch(context, PodPlan.of(own.creator()).hostname(), exit());
+    tools.hostNames().watch(context, new PodPlan(own.creator()).hostname(), exit());
     tools.work().execute(() -> awaitExit(own));
     if (namespace != null) {
       // A container whose helper has gone has no network, so it is replaced.
@@ -207,7 +209,7 @@ final class PodTask extends EngineTask {
     try {
       hasRunHooks =
           new StartHooks(tools, own.container(), this::isWanted)
-              .run(PodPlan.of(context).settings().postStart());
+              .run(spec().effectiveEngine().postStart());
     } catch (RuntimeException failure) {
       forceToEnd();
       if (!released.await(tools.engine().answerLimit().toMillis(), TimeUnit.MILLISECONDS)) {

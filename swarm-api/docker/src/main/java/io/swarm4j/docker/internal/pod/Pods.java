@@ -4,12 +4,12 @@ import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.ContainerNetwork;
-import com.github.dockerjava.api.model.HostConfig;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.internal.Relays;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.container.OtherContainers;
 import io.swarm4j.docker.internal.helper.HelperContainer;
 import io.swarm4j.docker.internal.helper.KafkaAddresses;
 import io.swarm4j.docker.internal.helper.PortBridge;
@@ -86,7 +86,7 @@ final class Pods {
 
   /** Checks whether a task can get its pod before its start without disturbing another task. */
   boolean isFirstOfSlot(TaskContext task) {
-    return slotOf(task).pod == null && PodPlan.of(task).networkMode().isEmpty();
+    return slotOf(task).pod == null && new PodPlan(task).networkMode().isEmpty();
   }
 
   /** Returns the pod for a task, which is either the idle pod of its slot or a new one. */
@@ -108,7 +108,7 @@ final class Pods {
       if (former != null && former.user() == null) {
         retire(former);
       }
-      TaskContext named = tools.hostNames().choose(context, PodPlan.of(context).hostname());
+      TaskContext named = tools.hostNames().choose(context, new PodPlan(context).hostname());
       Pod pod = create(named, image, disk == null ? context.task().id().toString() : disk);
       pod.use(task);
       slot.pod = pod;
@@ -125,7 +125,7 @@ final class Pods {
   private static boolean cannotOverlap(TaskContext task, InspectImageResponse image) {
     // Under Compose's meaning, the anonymous volumes belong to the slot too.
     boolean keepsDisk = ComposeProject.includes(task.service());
-    return !PodPlan.of(task).settings().ipv4Addresses().isEmpty()
+    return !new PodPlan(task).settings().addresses().isEmpty()
         || (keepsDisk && !PodMounts.volumesOf(image).isEmpty())
         || task.service().task().container().mounts().stream()
             .filter(mount -> !mount.readOnly() && mount.type() != Mount.MountType.TMPFS)
@@ -135,13 +135,16 @@ final class Pods {
   private Pod create(TaskContext task, InspectImageResponse image, String disk)
       throws IOException, InterruptedException {
     EngineConnection engine = tools.engine();
-    PodPlan plan = PodPlan.of(task);
+    PodPlan plan = new PodPlan(task);
     PodMounts mounts = new PodMounts(session, engine, task, image, disk, inheritedMounts(plan));
     CreateContainerCmd command =
-        plan.container(engine, session, SessionImages.id(image), mounts, plan.networkMode());
-    HostConfig config = Objects.requireNonNull(command.getHostConfig());
+        plan.container(
+            engine, session, SessionImages.id(image), mounts, new OtherContainers(engine, views));
+
     Pod.Namespace namespace =
-        plan.needsHelper() ? newNamespace(plan, config) : namespaceOf(plan.networkOwner());
+        plan.needsHelper()
+            ? newNamespace(plan, command)
+            : namespaceOf(task.task().scope(), plan.networkOwner());
     Closeables undo = new Closeables();
     try {
       if (namespace != null && plan.needsHelper()) {
@@ -168,7 +171,8 @@ final class Pods {
   private List<Mount> inheritedMounts(PodPlan plan) {
     List<Mount> inherited = new ArrayList<>();
     for (String entry : plan.settings().volumesFrom()) {
-      Service owner = views.get().serviceNamed(entry.split(":", -1)[0]);
+      Service owner =
+          views.get().in(plan.task().task().scope()).serviceNamed(entry.split(":", -1)[0]);
       Slot first =
           owner == null ? null : slots.get(new SlotId(owner.id(), new SlotKey.Numbered(1)));
       Pod pod = first == null ? null : first.pod;
@@ -182,12 +186,12 @@ final class Pods {
     return inherited;
   }
 
-  private Pod.Namespace newNamespace(PodPlan plan, HostConfig ofTask) throws IOException {
-    Map<String, ContainerNetwork> endpoints = plan.endpoints(session, views.get());
+  private Pod.Namespace newNamespace(PodPlan plan, CreateContainerCmd ofTask) throws IOException {
+    Map<String, ContainerNetwork> endpoints = plan.endpoints(session);
     HelperContainer helper = startHelper(plan, ofTask, endpoints);
     session.losses().watch(helper, plan.task().name(), () -> tasksIn(helper));
     if (faults != null && !plan.isOnHost()) {
-      helper.resolveHost(PodPlan.namesOfHost(ofTask));
+      helper.resolveHost(PodPlan.namesOfHost(Objects.requireNonNull(ofTask.getHostConfig())));
     }
     return new Pod.Namespace(
         helper,
@@ -203,7 +207,8 @@ final class Pods {
    * privileges fails only when it injects a network fault.
    */
   private HelperContainer startHelper(
-      PodPlan plan, HostConfig ofTask, Map<String, ContainerNetwork> endpoints) throws IOException {
+      PodPlan plan, CreateContainerCmd ofTask, Map<String, ContainerNetwork> endpoints)
+      throws IOException {
     String name = plan.task().name();
     for (int attempt = 0; faults != null && attempt < 2; attempt++) {
       try {
@@ -219,17 +224,19 @@ final class Pods {
    * Returns the namespace of a service's pod, or null if no service is named. A task of the service
    * counts as started before its pod exists, so this method waits for the pod.
    */
-  private Pod.@Nullable Namespace namespaceOf(String service) throws InterruptedException {
+  private Pod.@Nullable Namespace namespaceOf(String scope, String service)
+      throws InterruptedException {
     if (service.isEmpty()) {
       return null;
     }
-    Service owner = views.get().serviceNamed(service);
+    Service owner = views.get().in(scope).serviceNamed(service);
     boolean expected = owner != null && ProgramFronts.isContainer(owner.spec(), views.get());
     long polls = tools.engine().answerLimit().toMillis() / OWNER_POLL_MILLIS;
     for (long i = 0; expected && i < polls && !closing; i++) {
       for (Slot slot : slots.values()) {
         Pod pod = slot.pod;
         if (pod != null
+            && pod.creator().task().scope().equals(scope)
             && pod.creator().service().name().equals(service)
             && pod.hasLastingNamespace()) {
           return pod.namespace();
@@ -254,7 +261,7 @@ final class Pods {
       return;
     }
     if (namespace == null
-        ? !PodPlan.of(task).networkMode().equals("none")
+        ? !new PodPlan(task).networkMode().equals("none")
         : namespace.bridge().isOnHost()) {
       relays.hasForeignNetwork(task.task().id());
       return;

@@ -2,6 +2,8 @@ package io.swarm4j.docker.internal.pod;
 
 import com.github.dockerjava.api.command.InspectImageResponse;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.compose.Project;
+import io.swarm4j.compose.Stack;
 import io.swarm4j.docker.internal.client.EngineDiscovery;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.helper.HelperImage;
@@ -10,12 +12,14 @@ import io.swarm4j.docker.internal.image.ImageBuild;
 import io.swarm4j.docker.internal.image.ImageStore;
 import io.swarm4j.docker.internal.image.ProgressLog;
 import io.swarm4j.docker.internal.image.PullPeriods;
-import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.internal.BuildOrder;
+import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UnavailableException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -39,8 +43,10 @@ final class SessionImages {
   private final Function<String, Payload> secrets;
   private final Map<Wanted, Obtained> images = new ConcurrentHashMap<>();
 
+  private final Map<String, Project.Image> sources = new ConcurrentHashMap<>();
+
   private record Wanted(
-      String image, String platform, String policy, EngineOptions.@Nullable Build build) {}
+      String image, String platform, String policy, Project.@Nullable Build build) {}
 
   /** The result for one image. Its lock lets concurrent callers share a pull or build. */
   private static final class Obtained {
@@ -67,7 +73,7 @@ final class SessionImages {
   /** Returns the id of the image of helper containers. */
   String helper() throws InterruptedException {
     try {
-      return id(obtain(helperName(), EngineOptions.of(Map.of()), null));
+      return id(obtain(new Wanted(helperName(), "", "", null), null));
     } catch (TaskFailure missing) {
       throw new UnavailableException(
           "the helper " + missing.getMessage() + "; " + HelperImage.CHOOSE, missing);
@@ -78,8 +84,32 @@ final class SessionImages {
     return ImageStore.Image.of(image).id();
   }
 
-  static boolean isBuilt(ServiceSpec service) {
-    return EngineOptions.of(service.labels()).build() != null;
+  /** Records how the images of a stack's services are obtained. */
+  void expect(Stack stack) {
+    stack.services().forEach(service -> sources.remove(service.name()));
+    sources.putAll(BuildOrder.sources(stack));
+  }
+
+  boolean isBuilt(ServiceSpec service) {
+    return wanted(service).build() != null;
+  }
+
+  private Wanted wanted(ServiceSpec service) {
+    ContainerSpec spec = service.task().container();
+    String platform = Objects.requireNonNullElse(spec.platform(), "");
+    Project.Image source = sources.get(service.name());
+    // An image without a name is built for each swarm, because its sources may have changed.
+    return source != null
+        ? new Wanted(
+            spec.image(),
+            platform,
+            source.isNamed() ? source.pullPolicy() : "build",
+            source.build())
+        : new Wanted(
+            spec.image(),
+            platform,
+            spec.pull() == null ? "" : spec.pull() ? "always" : "never",
+            null);
   }
 
   /**
@@ -88,23 +118,22 @@ final class SessionImages {
    * @throws TaskFailure if the image cannot be pulled or built
    */
   InspectImageResponse of(ServiceSpec service) throws InterruptedException {
-    String name = service.task().container().image();
-    EngineOptions settings = EngineOptions.of(service.labels());
-    Wanted wanted = new Wanted(name, settings.platform(), settings.pullPolicy(), settings.build());
+    Wanted wanted = wanted(service);
     Obtained obtained = images.computeIfAbsent(wanted, first -> new Obtained());
     synchronized (obtained) {
       if (obtained.image == null) {
-        obtained.image = obtain(name, settings, service.registryLogin());
+        obtained.image = obtain(wanted, service.registryLogin());
       }
       return obtained.image;
     }
   }
 
-  private InspectImageResponse obtain(String name, EngineOptions settings, @Nullable Payload login)
+  private InspectImageResponse obtain(Wanted wanted, @Nullable Payload login)
       throws InterruptedException {
-    String policy = settings.pullPolicy();
-    String platform = settings.platform();
-    EngineOptions.Build build = settings.build();
+    String name = wanted.image();
+    String policy = wanted.policy();
+    String platform = wanted.platform();
+    Project.Build build = wanted.build();
     Optional<InspectImageResponse> present = find(name, platform);
     if (policy.equals("always") && build == null) {
       return pull(name, platform, login);

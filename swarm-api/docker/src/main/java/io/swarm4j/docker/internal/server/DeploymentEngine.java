@@ -1,6 +1,7 @@
 package io.swarm4j.docker.internal.server;
 
 import com.github.dockerjava.api.exception.BadRequestException;
+import io.swarm4j.compose.Project;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerTools;
@@ -9,7 +10,6 @@ import io.swarm4j.docker.internal.image.DeployedImages;
 import io.swarm4j.docker.internal.image.ImageStore;
 import io.swarm4j.internal.ApplicationEngine;
 import io.swarm4j.internal.ApplicationEngine.Survey;
-import io.swarm4j.internal.ImageSource;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskId;
@@ -33,8 +33,13 @@ public record DeploymentEngine(ManagedContainers managed) implements Application
   }
 
   @Override
+  public boolean hasOwnNetworks() {
+    return managed.server().networks().shared() != null;
+  }
+
+  @Override
   public CompletionStage<String> obtain(
-      ServiceSpec service, ImageSource source, Function<String, Payload> secrets) {
+      ServiceSpec service, Project.Image source, Function<String, Payload> secrets) {
     DeployedImages images = new DeployedImages(tools().engine(), tools().images(), tools().loop());
     return tools()
         .work()

@@ -35,6 +35,7 @@ import io.swarm4j.docker.internal.container.DockerHealthChecks;
 import io.swarm4j.docker.internal.container.EngineAttachment;
 import io.swarm4j.docker.internal.container.EngineContainers;
 import io.swarm4j.docker.internal.container.EngineTask;
+import io.swarm4j.docker.internal.container.StartHooks;
 import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.docker.internal.server.ContainerLifecycle.Ending;
 import io.swarm4j.docker.internal.server.ContainerLifecycle.Progress;
@@ -354,6 +355,7 @@ final class DockerContainer extends EngineTask
                     awaitVolumes();
                     fence.requireStorage(task);
                     String hostname = ContainerHostName.of(task.hostname(), false);
+                    volumes.requireInherited(task);
                     UnnamedVolumes.Plan plan = volumes.plan(writer());
                     String created =
                         server
@@ -503,10 +505,13 @@ final class DockerContainer extends EngineTask
         throw unguarded;
       }
       TaskContext task = requireContext();
-      if (NetworkLookup.ofNode(task.task(), task.service())
-          // Skips a predefined network such as "host", which belongs to the node and must never be
-          // reconfigured.
-          == null) {
+      if (task.service().task().container().effectiveEngine().networkMode() == null
+          && NetworkLookup.ofNode(
+                  task.task(),
+                  task.service()) // Skips a predefined network such as "host", which belongs to the
+              // node and must never be
+              // reconfigured.
+              == null) {
         // A task that fails here is never stopped by the agent, although its container runs.
         try {
           server.networking().started(task, pid);
@@ -517,10 +522,44 @@ final class DockerContainer extends EngineTask
       }
     }
     openRoute(found);
+    endWithNetwork(requireContext(), found);
+    runHooks();
     if (requireContext().service().mode().isJob()) {
       LastUsage.follow(this, loop(), () -> !lifecycle.hasEnded());
     }
     return status(found, requireContext().service().task().container().exposedPorts());
+  }
+
+  /** Runs the commands of {@code post_start}, and kills the container if one of them fails. */
+  private void runHooks() throws InterruptedException {
+    try {
+      new StartHooks(tools, containerId(), () -> isWanted() && !lifecycle.isAbandoned())
+          .run(requireContext().service().task().container().effectiveEngine().postStart());
+    } catch (RuntimeException failure) {
+      forceToEnd(); // The agent never stops a task whose start has failed.
+      throw failure;
+    }
+  }
+
+  /**
+   * Ends a task when the container whose network it uses has ended, because that network is then
+   * dead. This is done only if the restart policy gives the task a successor.
+   */
+  private void endWithNetwork(TaskContext task, InspectContainerResponse found) {
+    String id = EngineContainers.sharedNetwork(found);
+    DockerContainer owner = id == null ? null : registry.find(id);
+    if (owner != null
+        && task.service().task().effectiveRestart().condition() != RestartCondition.NONE) {
+      Callbacks.thenRun(
+          owner.exit(),
+          () -> {
+            if (isWanted() && registry.isOpen() && !lifecycle.hasEnded()) {
+              LOG.info(
+                  "task={} is killed, because the container whose network it uses has ended", name);
+              forceToEnd();
+            }
+          });
+    }
   }
 
   private void openRoute(InspectContainerResponse found) throws InterruptedException {
@@ -616,7 +655,7 @@ final class DockerContainer extends EngineTask
         ports.add(port.getPort());
       }
     }
-    Ip address = tools.onEngine().address(found);
+    Ip address = tools.onEngine().address(tools.onEngine().networkOwner(found));
     Integer pid = found.getState().getPid();
     boolean ownStack = !"host".equals(found.getHostConfig().getNetworkMode());
     ContainerMeter meter =
@@ -732,6 +771,7 @@ final class DockerContainer extends EngineTask
   @Override
   public void resume(TaskContext task) {
     resumed = task;
+    endWithNetwork(task, Objects.requireNonNull(adopted));
     tools.hostNames().watch(task, hostnameOf(Objects.requireNonNull(adopted)), exit());
     // This keeps the volumes that an earlier version has given the container, even if it has
     // exited.

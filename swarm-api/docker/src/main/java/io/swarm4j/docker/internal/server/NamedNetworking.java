@@ -4,6 +4,7 @@ import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.docker.ContainerNetworking;
 import io.swarm4j.docker.ContainerNetworking.Attachments;
 import io.swarm4j.docker.ContainerNetworking.NetworkEndpoint;
+import io.swarm4j.docker.internal.container.NamedNetworks;
 import io.swarm4j.model.Ip;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,7 @@ public final class NamedNetworking {
       SharedNetworks networks, SwarmOnEngine swarm, boolean podman) {
     return task -> {
       List<NetworkEndpoint> endpoints = new ArrayList<>();
-      SharedNetworks.withNames(task)
+      NamedNetworks.withNames(task)
           .forEach((network, attachment) ->
               endpoints.add(networks.endpoint(task, network, attachment, false)));
       String first =
@@ -41,7 +42,7 @@ public final class NamedNetworking {
               : endpoints.get(0).network();
       boolean closed =
           !endpoints.isEmpty()
-              && SharedNetworks.withNames(task).keySet().stream()
+              && NamedNetworks.withNames(task).keySet().stream()
                   .allMatch(network -> network.spec().internal());
       return new Attachments(
           first, endpoints, closed && !podman ? NO_UPSTREAM : List.of(), Map.of(), List.of());
@@ -62,7 +63,7 @@ public final class NamedNetworking {
               .toList();
       List<NetworkEndpoint> endpoints = new ArrayList<>();
       if (reachable.isEmpty()) {
-        SharedNetworks.withNames(task)
+        NamedNetworks.withNames(task)
             .forEach((network, attachment) -> {
               try {
                 endpoints.add(networks.endpoint(task, network, attachment, true));

@@ -12,7 +12,6 @@ import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.docker.ContainerNetworking;
 import io.swarm4j.docker.ContainerNetworking.Attachments;
-import io.swarm4j.docker.ContainerNetworking.NetworkEndpoint;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineSettings;
@@ -22,14 +21,16 @@ import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.docker.internal.container.ContainerPlan;
 import io.swarm4j.docker.internal.container.DockerHealthChecks;
 import io.swarm4j.docker.internal.container.EngineContainers;
+import io.swarm4j.docker.internal.container.NamedNetworks;
+import io.swarm4j.docker.internal.container.OtherContainers;
 import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.model.ContainerSpec;
-import io.swarm4j.model.Ip;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskSpec.LogDriver;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dns.ResolvConf;
 import java.io.IOException;
@@ -70,6 +71,7 @@ public final class OwnedContainers {
   private final @Nullable SocketMounts socket;
   private final Map<String, String> moreLabels;
   private final boolean mayCopyFiles;
+  private final OtherContainers others;
   private volatile @Nullable NodeId node;
 
   /**
@@ -89,7 +91,9 @@ public final class OwnedContainers {
       Supplier<LogDriver> logDriver,
       @Nullable SocketMounts socket,
       Map<String, String> moreLabels,
-      boolean mayCopyFiles) {
+      boolean mayCopyFiles,
+      OtherContainers others) {
+    this.others = others;
     this.moreLabels = moreLabels;
     this.mayCopyFiles = mayCopyFiles;
     this.owner = owner;
@@ -101,6 +105,10 @@ public final class OwnedContainers {
     this.settings = settings;
     this.logDriver = logDriver;
     this.socket = socket;
+  }
+
+  OtherContainers others() {
+    return others;
   }
 
   String owner() {
@@ -168,6 +176,11 @@ public final class OwnedContainers {
       requireNoLogTag(task.service().task().logDriver());
     }
     ExistingVolumes.requireAsDefined(ContainerMounts.of(task), engine);
+    if (ComposeProject.includes(task.service())) {
+      ContainerMounts.of(task).stream()
+          .filter(ComposeProject::isExternal)
+          .forEach(mount -> ContainerMounts.requireExternal(mount, engine));
+    }
     try {
       return createWith(task, socket == null ? mounts : socket.inPlace(mounts));
     } catch (TaskFailure refused) {
@@ -211,8 +224,17 @@ public final class OwnedContainers {
 
   private String createWith(TaskContext task, List<Mount> mounts) {
     Network ofNode = NetworkLookup.ofNode(task.task(), task.service());
+    String mode =
+        others.namespace(
+            task,
+            "network_mode",
+            task.service().task().container().effectiveEngine().networkMode());
     Attachments networks =
-        ofNode == null ? networking.attach(task) : networking.attachLocally(task, ofNode.name());
+        mode != null
+            ? ContainerPlan.onNetwork(mode)
+            : ofNode == null
+                ? networking.attach(task)
+                : networking.attachLocally(task, ofNode.name());
     boolean mayCopy = mayCopyFiles && !task.files().isEmpty();
     if (mayCopy && !files.canProvide(task, settings.get(), engine.isPodman())) {
       return createWithCopies(task, networks, mounts);
@@ -234,7 +256,7 @@ public final class OwnedContainers {
     try {
       String id =
           create(
-              new ContainerPlan(owner, task, logDriver.get(), networks, mounts, written),
+              new ContainerPlan(owner, task, logDriver.get(), networks, mounts, written, others),
               List.of());
       if (!exposed.isEmpty()) {
         LOG.warn(
@@ -270,7 +292,8 @@ public final class OwnedContainers {
                         logDriver.get(),
                         networks,
                         Stream.concat(mounts.stream(), more.stream()).toList(),
-                        Map.of()),
+                        Map.of(),
+                        others),
                     volumes));
   }
 
@@ -306,7 +329,9 @@ public final class OwnedContainers {
       command.withHealthcheck(DockerHealthChecks.none());
     }
     Map<String, ContainerNetwork> places = new LinkedHashMap<>();
-    plan.networks().endpoints().forEach(each -> places.put(each.network(), place(each)));
+    plan.networks()
+        .endpoints()
+        .forEach(each -> places.put(each.network(), NamedNetworks.place(each)));
     try {
       return create(command, places, task);
     } catch (RuntimeException failure) {
@@ -350,20 +375,6 @@ public final class OwnedContainers {
       containers.remove(holder.getId());
       return containers.create(command, places);
     }
-  }
-
-  private static ContainerNetwork place(NetworkEndpoint endpoint) {
-    var ipam = new ContainerNetwork.Ipam();
-    if (!endpoint.address().equals(Ip.v4(0))) {
-      ipam.withIpv4Address(endpoint.address().toString());
-    }
-    if (endpoint.ipv6() != null) {
-      ipam.withIpv6Address(endpoint.ipv6().toString());
-    }
-    return new ContainerNetwork()
-        .withIpamConfig(ipam)
-        .withAliases(endpoint.aliases())
-        .withMacAddress(endpoint.linkAddress());
   }
 
   /**

@@ -155,12 +155,13 @@ public final class RoutesToContainers {
 
   /** Returns the route to a container, or null if the container has ended or has no network. */
   private @Nullable Route open(TaskId task, InspectContainerResponse found) {
-    Ip address = tools.onEngine().address(found);
+    InspectContainerResponse owner = tools.onEngine().networkOwner(found);
+    Ip address = tools.onEngine().address(owner);
     if (address == null || !EngineContainers.runs(found)) {
       return null;
     }
     Map.Entry<String, ContainerNetwork> endpoint =
-        found.getNetworkSettings().getNetworks().entrySet().stream()
+        owner.getNetworkSettings().getNetworks().entrySet().stream()
             .filter(each -> address.toString().equals(each.getValue().getIpAddress()))
             .findFirst()
             .orElse(Map.entry("host", new ContainerNetwork()));
@@ -193,10 +194,16 @@ public final class RoutesToContainers {
                       .path("network_interface")
                       .asText());
     }
-    // The predefined networks have no bridge with a unique name, so another network is examined.
-    String id =
-        network.matches("host|bridge")
-            ? engine
+    // For a network whose bridge has no unique name, another network is examined.
+    String own = Objects.requireNonNullElse(endpoint.getNetworkID(), "");
+    if (hasBridge(own)) {
+      return true;
+    }
+    JsonNode described = engine.get("/networks/" + own, Map.of()).json();
+    return (network.matches("host|bridge")
+            || described.path("Options").has("com.docker.network.bridge.name"))
+        && hasBridge(
+            engine
                 .get(
                     "/networks/"
                         + networks.unattached(
@@ -204,8 +211,10 @@ public final class RoutesToContainers {
                     Map.of())
                 .json()
                 .path("Id")
-                .asText()
-            : Objects.requireNonNullElse(endpoint.getNetworkID(), "");
+                .asText());
+  }
+
+  private static boolean hasBridge(String id) {
     return id.length() >= ID_IN_BRIDGE_NAME
         && hasInterface("br-" + id.substring(0, ID_IN_BRIDGE_NAME));
   }

@@ -13,12 +13,13 @@ import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.container.NamedNetworks;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.ContainerHostName;
-import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.time.Chance;
+import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,17 +71,6 @@ public final class SharedNetworks implements AutoCloseable {
     OPEN.add(this);
   }
 
-  /** Returns the attachments of a task that have names, which are all but that of the ingress. */
-  static Map<Network, Attachment> withNames(TaskContext task) {
-    Map<Network, Attachment> found = new LinkedHashMap<>();
-    for (Attachment attachment : task.task().attachments()) {
-      task.networks().stream()
-          .filter(network -> network.id().equals(attachment.network()) && !network.spec().ingress())
-          .forEach(network -> found.putIfAbsent(network, attachment));
-    }
-    return found;
-  }
-
   /**
    * Returns a task's endpoint on a network of the swarm, and creates the engine's network if
    * necessary.
@@ -90,17 +80,25 @@ public final class SharedNetworks implements AutoCloseable {
    */
   NetworkEndpoint endpoint(
       TaskContext task, Network network, Attachment attachment, boolean besideBridge) {
-    String name = name(network.name(), network.id().toString());
-    use(
-        task.task().id(),
-        name,
-        network.name(),
-        network.spec().internal() && !besideBridge,
-        besideBridge);
+    NetworkSpec spec = NamedNetworks.specOf(network);
+    String name = NamedNetworks.external(spec, engine);
+    if (name == null) {
+      name = name(network.name(), network.id() + NamedNetworks.version(spec));
+      use(
+          task.task().id(),
+          name,
+          spec.withInternal(spec.internal() && !besideBridge),
+          besideBridge);
+    }
     boolean chosen = task.service().task().container().hostname() != null;
-    List<String> hostname = List.of(ContainerHostName.of(task.hostname(), chosen));
-    return new NetworkEndpoint(
-        name, Ip.v4(0), null, NamedNetworks.aliases(task, attachment, network, hostname));
+    List<String> hostname = new ArrayList<>(List.of(ContainerHostName.of(task.hostname(), chosen)));
+    if (ComposeProject.includes(task.service())) {
+      NamedNetworks.nameInCompose(task).ifPresent(hostname::add);
+    }
+    boolean isFirst =
+        !besideBridge && NamedNetworks.withNames(task).keySet().iterator().next().equals(network);
+    return NamedNetworks.endpoint(
+        task, network, name, NamedNetworks.aliases(task, attachment, network, hostname), isFirst);
   }
 
   /**
@@ -111,7 +109,7 @@ public final class SharedNetworks implements AutoCloseable {
    */
   String unattached(TaskId task, String group) {
     String name = name("unattached", group);
-    use(task, name, "for tasks without a network", false, false);
+    use(task, name, NetworkSpec.overlay("unattached"), false);
     return name;
   }
 
@@ -119,27 +117,26 @@ public final class SharedNetworks implements AutoCloseable {
     return NamedNetworks.shortened(PREFIX + readable.replaceAll("[^\\w-]", "_") + "-" + id);
   }
 
-  private void use(TaskId task, String name, String shown, boolean internal, boolean besideBridge) {
+  private void use(TaskId task, String name, NetworkSpec spec, boolean besideBridge) {
     synchronized (lockOf(name)) {
       used.computeIfAbsent(task, first -> ConcurrentHashMap.newKeySet()).add(name);
       if (find(name).isPresent()) {
         return;
       }
       EngineConnection.Answer answer =
-          engine.isPodman()
-              ? engine.post("/libpod/networks/create", forPodman(name, internal, besideBridge))
-              : engine.post(
-                  "/networks/create",
-                  NamedNetworks.request(name, internal, labels)
-                      .put("Driver", "bridge")
-                      .put("CheckDuplicate", true));
-      if (answer.status() >= 300 && answer.status() != CONFLICT) {
+          engine.isPodman() && spec.engine() == null
+              ? engine.post(
+                  "/libpod/networks/create", forPodman(name, spec.internal(), besideBridge))
+              : engine.post("/networks/create", NamedNetworks.request(name, spec, labels));
+      if (answer.status() >= 300 && (answer.status() != CONFLICT || find(name).isEmpty())) {
         throw EngineFailures.startFailed(
             "the engine cannot create the network "
-                + shown
+                + spec.name()
                 + " ("
                 + answer.json().path("message").asText()
-                + "); remove unused networks with docker network prune, or enlarge default-address-pools in the engine's daemon.json");
+                + (spec.engine() == null
+                    ? "); remove unused networks with docker network prune, or enlarge default-address-pools in the engine's daemon.json"
+                    : "); correct the network's ipam or driver_opts"));
       }
     }
   }

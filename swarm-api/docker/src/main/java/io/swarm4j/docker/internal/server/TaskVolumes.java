@@ -3,10 +3,12 @@ package io.swarm4j.docker.internal.server;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.command.InspectVolumeResponse;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.VolumeUser.Location;
 import io.swarm4j.docker.internal.container.ContainerMounts;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.container.OtherContainers;
 import io.swarm4j.docker.internal.server.UnnamedVolumes.Kept;
 import io.swarm4j.docker.internal.server.UnnamedVolumes.Plan;
 import io.swarm4j.docker.internal.volume.EngineVolumes;
@@ -15,6 +17,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.volume.internal.SharedStorage;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -32,6 +35,7 @@ final class TaskVolumes {
 
   private final ContainerTools tools;
   private final UnnamedVolumes unnamed;
+  private final OtherContainers others;
 
   /** The folders that the agent has looked for, and which must therefore exist. */
   private final Set<String> recordedFolders = ConcurrentHashMap.newKeySet();
@@ -39,6 +43,7 @@ final class TaskVolumes {
   TaskVolumes(ServerTools server) {
     this.tools = server.common();
     this.unnamed = server.unnamed();
+    this.others = server.owned().others();
   }
 
   /** Looks for a bind folder, or for a volume by its name within the task's scope. */
@@ -53,10 +58,30 @@ final class TaskVolumes {
         : EngineVolumes.locate(tools, ContainerMounts.nameAtEngine(task, source));
   }
 
+  /** Fails a task if a service of its {@code volumes_from} has no container. */
+  void requireInherited(TaskContext task) {
+    var _ = others.volumes(task);
+  }
+
+  /** Returns the volumes of {@code volumes_from}, which replace those of the task's image. */
+  private List<Mount> inherited(TaskContext task) {
+    try {
+      return others.volumes(task).stream()
+          .filter(mount -> !mount.target().equals(CopiedFiles.VOLUME))
+          .toList();
+    } catch (TaskFailure noContainer) {
+      return List.of();
+    }
+  }
+
   /** Returns the storage of a new container. The engine then creates no recorded folder. */
   Plan plan(VolumeWriter writer) {
-    Plan plan = unnamed.plan(writer.task(), writer.declared());
+    List<Mount> inherited = inherited(writer.task());
+    Set<String> declared = new HashSet<>(writer.declared());
+    inherited.forEach(mount -> declared.remove(FenceLabels.normalized(mount.target())));
+    Plan plan = unnamed.plan(writer.task(), declared);
     List<Mount> mounts = new ArrayList<>(plan.mounts());
+    mounts.addAll(inherited);
     mounts.replaceAll(mount ->
         recordedFolders.contains(String.valueOf(mount.source()))
             ? mount.withOptions(
@@ -74,6 +99,7 @@ final class TaskVolumes {
   boolean allowsEarlyCreation(VolumeWriter writer) {
     Plan plan = plan(writer);
     return plan.kept().isEmpty()
+        && writer.task().service().task().container().effectiveEngine().sharedServices().isEmpty()
         && (writer.task().task().desiredState() == TaskState.RUNNING
             || plan.mounts().stream()
                 .filter(mount -> mount.type() == Mount.MountType.VOLUME)

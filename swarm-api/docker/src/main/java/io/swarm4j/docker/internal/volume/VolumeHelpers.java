@@ -135,7 +135,7 @@ public final class VolumeHelpers {
               .withLabels(Map.of(LABEL, helper.name)));
     }
     HostConfig config = HostConfig.newHostConfig().withNetworkMode("none");
-    ContainerMounts.applyTo(config, mounts, engine);
+    ContainerMounts.applyTo(config, mounts, engine, false);
     CreateContainerCmd command =
         engine
             .create(REPOSITORY + ":" + TAG)

@@ -10,7 +10,6 @@ import io.swarm4j.docker.internal.client.DaemonOptions;
 import io.swarm4j.docker.internal.client.EngineSettings;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.Mount;
-import io.swarm4j.model.MountBuilder;
 import io.swarm4j.model.Payload;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +28,7 @@ class PodmanMountsTest {
 
   static Stream<Arguments> unsupported() {
     Mount volume = Mount.volume("data", "/data");
-    Mount tmpfs = MountBuilder.builder().type(Mount.MountType.TMPFS).target("/data").build();
+
     return Stream.of(
         arguments(volume.withTarget("/data,type=bind,source=/"), "a comma"),
         arguments(Mount.bind("/a,b", "/data"), "a comma"),
@@ -39,7 +38,6 @@ class PodmanMountsTest {
             volume.withSource(null).withDriverOptions(Map.of("type", "nfs")),
             "options on an anonymous volume"),
         arguments(volume.withNoCopy(true).withTarget("/data:z"), "nocopy for a path with a colon"),
-        arguments(tmpfs.withOptions(List.of("noexec")), "the option noexec"),
         arguments(
             Mount.bind("/", "/data").withOptions(List.of("ReadOnlyForceRecursive")),
             "the option ReadOnlyForceRecursive"));

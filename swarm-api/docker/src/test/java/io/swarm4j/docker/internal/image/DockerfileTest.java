@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -66,6 +68,14 @@ class DockerfileTest {
 
     assertThat(file.images(Map.of("REGISTRY", "d.example")))
         .containsExactly("d.example/jdk:17", "b.example/jre", "c.example/tools:1");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void buildxGetsNoArgumentThatTheLocaleWouldChange() {
+    assertThat(Buildx.survivesAsArgument("--build-arg=A=a b?")).isTrue();
+    // No locale can encode half of a surrogate pair.
+    assertThat(Buildx.survivesAsArgument("--build-arg=A=" + (char) 0xd800)).isFalse();
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.swarm4j.docker.internal.pod;
+package io.swarm4j.docker.internal.container;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -7,8 +7,7 @@ import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.docker.internal.client.EngineFailures;
-import io.swarm4j.docker.internal.container.ContainerTools;
-import io.swarm4j.internal.EngineOptions.Hook;
+import io.swarm4j.model.EngineOptions.Hook;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.util.List;
@@ -23,7 +22,7 @@ import java.util.function.BooleanSupplier;
  *
  * @param isWanted returns false once the task has been ordered to stop
  */
-record StartHooks(ContainerTools tools, String container, BooleanSupplier isWanted) {
+public record StartHooks(ContainerTools tools, String container, BooleanSupplier isWanted) {
   private static final long POLL_MILLIS = 200;
   private static final int SHOWN_CHARACTERS = 500;
 
@@ -32,7 +31,7 @@ record StartHooks(ContainerTools tools, String container, BooleanSupplier isWant
    *
    * @throws TaskFailure if a hook fails
    */
-  boolean run(List<Hook> hooks) throws InterruptedException {
+  public boolean run(List<Hook> hooks) throws InterruptedException {
     for (int i = 0; i < hooks.size(); i++) {
       if (!run(hooks.get(i), "post_start[" + i + "]")) {
         return false;
@@ -45,9 +44,9 @@ record StartHooks(ContainerTools tools, String container, BooleanSupplier isWant
     ExecSpec spec =
         ExecSpec.builder()
             .command(hook.command())
-            .env(hook.environment())
-            .user(hook.user().isEmpty() ? null : hook.user())
-            .workingDir(hook.workingDir().isEmpty() ? null : hook.workingDir())
+            .env(hook.env())
+            .user(hook.user())
+            .workingDir(hook.workingDir())
             .build();
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     ExecStreams streams = new ExecStreams(InputStream.nullInputStream(), output, output);
