@@ -62,6 +62,8 @@ final class CarefulOperator {
           "nodes? (\\w+)[\\w, ]*, but volume (\\S+) is on (?:node|the nodes) (\\w+).* choose a node");
   private static final Pattern MOVE =
       Pattern.compile("volume (?:accept|move) .*?(\\S+)@(\\w+) NODE");
+  private static final Pattern REMOVED =
+      Pattern.compile("which was removed from the swarm; .*?(\\S+)@(\\w+) ");
   private static final Pattern REPLACED =
       Pattern.compile("a new node of that name has replaced; .*accept .*?(\\S+)@(\\w+) ");
   private static final Pattern UNFINISHED =
@@ -220,6 +222,7 @@ final class CarefulOperator {
     Matcher apart = APART.matcher(message);
     Matcher unrecorded = APART_WITHOUT_RECORD.matcher(message);
     Matcher move = MOVE.matcher(message);
+    Matcher removed = REMOVED.matcher(message);
     Matcher replaced = REPLACED.matcher(message);
     Matcher unfinished = UNFINISHED.matcher(message);
     if (unfinished.find()) {
@@ -242,8 +245,8 @@ final class CarefulOperator {
       accept(new Copy(former.group(2), former.group(1)));
     } else if (message.contains("and that has no other copy")) {
       return useFormerCopyOrFurtherNode(task, message);
-    } else if (message.contains("which was removed from the swarm") && move.find()) {
-      Copy copy = new Copy(move.group(1), move.group(2));
+    } else if (removed.find()) {
+      Copy copy = new Copy(removed.group(1), removed.group(2));
       if (!rows.exists(copy)) {
         release(copy);
       } else if (message.contains("accept " + copy + " " + copy.machine())) {

@@ -43,7 +43,9 @@ class VolumeRecordsTest extends VolumeFixture {
     }
     settle();
 
-    assertWaits("db", "volume data of db.1 is on node w1", "swarm4j volume accept data@w1 NODE");
+    assertWaits("db", "volume data of db.1 is on node w1", "swarm4j volume restore --node");
+    assertThat(waits("db").getFirst().contains("swarm4j volume move data@w1 NODE"))
+        .isEqualTo(!cause.equals("removal"));
     assertThat(List.of(disk("m1"), disk("w2"))).allMatch(Map::isEmpty);
 
     if (cause.equals("removal")) {

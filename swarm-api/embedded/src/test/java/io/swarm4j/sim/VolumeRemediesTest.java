@@ -40,7 +40,7 @@ class VolumeRemediesTest extends VolumeFixture {
         "db",
         "volume log is on node w1, but volume data is on node w2",
         "stop the tasks that use it",
-        "swarm4j volume accept --scope acme data@w2 NODE",
+        "swarm4j volume move --scope acme data@w2 NODE",
         "docker volume rm data@w2");
 
     scale("app", 0);
@@ -228,7 +228,7 @@ class VolumeRemediesTest extends VolumeFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"drain, volume accept", "disk, volumes().release", "replica, max_replicas_per_node"})
+  @CsvSource({"drain, volume move", "disk, volumes().release", "replica, max_replicas_per_node"})
   void aWaitIsLoggedOnceWithItsRemedy(String cause, String remedy) {
     createOn("w1", DB);
     MissingDataLog leader = new MissingDataLog(cluster.view());

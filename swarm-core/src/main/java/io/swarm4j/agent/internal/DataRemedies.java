@@ -68,19 +68,24 @@ public final class DataRemedies {
 
   /** Returns the advice for data that is on a node which cannot take the task. */
   public static String move(Volume copy) {
+    return copy.claims().isEmpty() || EngineVolumeNames.isFolder(copy.name())
+        ? withoutNode(copy)
+        : "move the volume with "
+            + command("move", copy.scope(), copy.qualifiedName() + " NODE")
+            + ", or "
+            + withoutNode(copy);
+  }
+
+  /** Returns the advice that needs no help from the node that has the data. */
+  public static String withoutNode(Volume copy) {
     String copying = "copy the data to another node and ";
     if (copy.claims().isEmpty()) {
       // A volume without a record can be neither released nor named together with its node.
       return copying + choose(copy);
     }
-    String target = copy.qualifiedName() + " NODE";
-    boolean isFolder = EngineVolumeNames.isFolder(copy.name());
-    return (isFolder
-            ? ""
-            : "move the volume with " + command("move", copy.scope(), target) + ", or ")
-        + "stop the tasks that use it and then "
-        + (isFolder
-            ? copying + "run " + command("accept", copy.scope(), target)
+    return "stop the tasks that use it and then "
+        + (EngineVolumeNames.isFolder(copy.name())
+            ? copying + "run " + command("accept", copy.scope(), copy.qualifiedName() + " NODE")
             : "restore an archive with swarm4j volume restore --node")
         + ", or "
         + release(copy.scope(), copy.qualifiedName());

@@ -251,7 +251,7 @@ final class HomeSearch {
     return nodes.isEmpty()
         ? Home.undecided(
             DataRemedies.where(List.of(copy), slot) + ", which was removed from the swarm",
-            DataRemedies.rejoin(copy) + ", or " + DataRemedies.move(copy))
+            DataRemedies.rejoin(copy) + ", or " + DataRemedies.withoutNode(copy))
         : new Home(
             Home.Kind.TIED,
             nodes,
