@@ -472,7 +472,7 @@ public final class Swarm implements AutoCloseable {
    * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
    */
   public AuditReport auditReport(Duration limit) {
-    return engine.waiting().join(auditReportAsync(limit), limit.plusSeconds(5));
+    return engine.waiting().joinTimed(auditReportAsync(limit), limit);
   }
 
   /**

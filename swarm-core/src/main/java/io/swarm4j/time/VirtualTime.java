@@ -1,5 +1,6 @@
 package io.swarm4j.time;
 
+import io.swarm4j.model.internal.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -168,7 +169,7 @@ public final class VirtualTime implements Time {
    * @return whether the condition became true within the limit
    */
   public boolean runUntil(BooleanSupplier condition, Duration limit) {
-    long end = now + limit.toNanos();
+    long end = now + Durations.bounded(limit).toNanos();
     settle();
     while (!condition.getAsBoolean()) {
       Entry next = timers.peek();

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public record Waiting(Time time) {
   private static final Duration MAX_DURATION = Duration.ofMinutes(1);
 
+  /** How long a stage may take to complete after its own timeout has expired. */
+  private static final Duration MARGIN = Duration.ofSeconds(10);
+
   /**
    * Waits for at most one minute for a stage that the swarm is expected to complete promptly, and
    * returns its value.
@@ -45,7 +48,7 @@ public record Waiting(Time time) {
       }
     }
     try {
-      return future.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      return future.get(Durations.bounded(limit).toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException failed) {
       throw unwrap(failed);
     } catch (TimeoutException late) {
@@ -56,6 +59,11 @@ public record Waiting(Time time) {
       Thread.currentThread().interrupt();
       throw new UnavailableException("interrupted while waiting for the swarm", interrupted);
     }
+  }
+
+  /** Waits for a stage that completes by itself once {@code timeout} has expired. */
+  public <T> T joinTimed(CompletionStage<T> stage, Duration timeout) {
+    return join(stage, Durations.bounded(timeout).plus(MARGIN));
   }
 
   private static UnavailableException late(Duration limit, @Nullable Throwable cause) {

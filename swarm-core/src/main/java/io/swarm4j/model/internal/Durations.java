@@ -9,7 +9,19 @@ import java.time.Duration;
  */
 public final class Durations {
 
+  private static final Duration CENTURY = Duration.ofDays(36_500);
+
   private Durations() {}
+
+  /**
+   * Limits a duration to a century in either direction. The result is endless for all practical
+   * purposes, but can be converted to nanoseconds and added to a time without an overflow.
+   */
+  public static Duration bounded(Duration time) {
+    return time.compareTo(CENTURY) > 0
+        ? CENTURY
+        : time.compareTo(CENTURY.negated()) < 0 ? CENTURY.negated() : time;
+  }
 
   /** Formats a duration as a user would write it, such as {@code 2500ms} or {@code 120s}. */
   public static String inSeconds(Duration time) {

@@ -1,5 +1,6 @@
 package io.swarm4j.time.internal;
 
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.time.Duration;
@@ -16,12 +17,6 @@ import java.time.Instant;
  * @param nanos the value of {@link Loop#nanoTime}. Only differences between values are meaningful
  */
 public record MonotonicTime(long nanos) implements Comparable<MonotonicTime> {
-  /**
-   * The longest duration that can be added to a monotonic time. The limit keeps the difference
-   * between two times, in nanoseconds, within the range of a {@code long}.
-   */
-  private static final Duration MAX_SPAN = Duration.ofDays(36_500);
-
   public static MonotonicTime now(Loop loop) {
     return new MonotonicTime(loop.nanoTime());
   }
@@ -35,8 +30,7 @@ public record MonotonicTime(long nanos) implements Comparable<MonotonicTime> {
    * is capped at a century.
    */
   public MonotonicTime plus(Duration span) {
-    Duration bounded = span.abs().compareTo(MAX_SPAN) <= 0 ? span.abs() : MAX_SPAN;
-    return new MonotonicTime(nanos + (span.isNegative() ? -1 : 1) * bounded.toNanos());
+    return new MonotonicTime(nanos + Durations.bounded(span).toNanos());
   }
 
   public MonotonicTime minus(Duration span) {

@@ -475,7 +475,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
 
   @Override
   public Convergence await(String service, Duration timeout, Duration steady) {
-    return host.waiting().join(awaitAsync(service, timeout, steady), timeout.plusSeconds(10));
+    return host.waiting().joinTimed(awaitAsync(service, timeout, steady), timeout);
   }
 
   @Override
@@ -525,7 +525,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
         host.forUsers(
             OutcomeWait.begin(host, List.of(id), Set.of(id), timeout, Duration.ZERO, null));
     Convergence outcome =
-        Objects.requireNonNull(host.waiting().join(outcomes, timeout.plusSeconds(10)).get(id));
+        Objects.requireNonNull(host.waiting().joinTimed(outcomes, timeout).get(id));
     if (!outcome.isConverged()) {
       throw FailedWaits.exception(
           host, "service " + found.name() + " has not completed: " + outcome, List.of(outcome));

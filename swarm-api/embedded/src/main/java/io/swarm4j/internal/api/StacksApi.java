@@ -342,7 +342,7 @@ public record StacksApi(Host host) implements Stacks {
 
   @Override
   public StackConvergence await(String name, Duration timeout) {
-    return host.waiting().join(awaitAsync(name, timeout), timeout.plusSeconds(10));
+    return host.waiting().joinTimed(awaitAsync(name, timeout), timeout);
   }
 
   @Override

@@ -263,7 +263,7 @@ public final class Watches {
     if (waiting.time() instanceof VirtualTime virtual) {
       return virtual.runUntil(() -> condition.test(state.known()), timeout);
     }
-    return waiting.join(awaitAsync(condition, timeout), timeout.plusSeconds(5));
+    return waiting.joinTimed(awaitAsync(condition, timeout), timeout);
   }
 
   /**

@@ -21,6 +21,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.orchestrator.JobWrites;
@@ -112,7 +113,7 @@ public record JobsApi(Host host) implements Jobs {
   @Override
   public String call(String job, Map<String, String> parameters, Duration timeout) {
     UpdateCall.refuseBlocking();
-    return host.waiting().join(callAsync(job, parameters, timeout), timeout.plusSeconds(5));
+    return host.waiting().joinTimed(callAsync(job, parameters, timeout), timeout);
   }
 
   @Override
@@ -120,7 +121,9 @@ public record JobsApi(Host host) implements Jobs {
       String job, Map<String, String> parameters, Duration timeout) {
     return host.call(
         parameters,
-        context -> host.forUsers(JobCall.begin(host, context, job, parameters, timeout)));
+        context ->
+            host.forUsers(
+                JobCall.begin(host, context, job, parameters, Durations.bounded(timeout))));
   }
 
   @Override
@@ -280,7 +283,7 @@ public record JobsApi(Host host) implements Jobs {
 
   @Override
   public JobRun await(String job, int iteration, Duration timeout) {
-    return host.waiting().join(awaitAsync(job, iteration, timeout), timeout.plusSeconds(5));
+    return host.waiting().joinTimed(awaitAsync(job, iteration, timeout), timeout);
   }
 
   @Override
