@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.RolloutRecord;
@@ -26,6 +27,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how task failures affect a rolling update, and how a rollback restores an earlier spec. */
 class FailedUpdatesTest extends Payroll {
@@ -197,7 +200,8 @@ class FailedUpdatesTest extends Payroll {
     assertThat(services.get("pay").previousSpec()).isNull();
     Convergence outcome = services.await("pay", Duration.ofMinutes(5));
     assertThat(outcome).isInstanceOf(Convergence.RolledBack.class);
-    assertThat(((Convergence.RolledBack) outcome).why()).isEqualTo(started.message());
+    assertThat(((Convergence.RolledBack) outcome).why())
+        .isEqualTo(started.message() + " (task: non-zero exit (1))");
     assertThat(status().state()).isEqualTo(State.ROLLBACK_COMPLETED);
     assertThat(status().message()).isEqualTo("rollback completed");
     assertThat(on("payroll:1")).isEqualTo(5);
@@ -209,6 +213,30 @@ class FailedUpdatesTest extends Payroll {
     services.scale("pay", 6);
     assertThat(services.await("pay", LONG)).matches(Convergence::isConverged);
     assertThat(services.get("pay").rollouts()).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "one.example/pay:2, one.example, new",
+    "two.example/pay:2, two.example, old",
+    "one.example/pay:2, two.example, old"
+  })
+  void aRollbackKeepsTheCurrentLoginForTheSameRegistry(
+      String image, String registry, String expected) {
+    services.create(
+        ServiceSpec.of("pay", "one.example/pay:1").withRegistryLogin(login("one.example", "old")));
+    sim.converged("pay");
+    services.update("pay", spec -> spec.withImage(image).withRegistryLogin(login(registry, "new")));
+    sim.converged("pay");
+
+    services.rollback("pay");
+
+    assertThat(sim.converged("pay").spec().registryLogin())
+        .isEqualTo(login("one.example", expected));
+  }
+
+  private static Payload login(String registry, String password) {
+    return Payload.of("{\"serveraddress\":\"" + registry + "\",\"password\":\"" + password + "\"}");
   }
 
   @Test

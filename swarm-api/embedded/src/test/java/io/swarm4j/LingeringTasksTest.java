@@ -167,7 +167,7 @@ class LingeringTasksTest {
   }
 
   @Test
-  void aSlotWithoutAFenceGetsItsSuccessorAndTheServiceNamesTheThread() {
+  void aSlotWithoutAFenceGetsItsSuccessorButConvergesOnlyWithoutTheThread() {
     List<Task> old = new ArrayList<>(List.of(first(spec("update")), first(spec("kill"))));
 
     operations(false).get("update").accept(old.get(0));
@@ -175,10 +175,23 @@ class LingeringTasksTest {
 
     old.forEach(task -> awaitTask(task, now -> now.status().isStopping()));
     for (String name : List.of("update", "kill")) {
-      assertThat(services.await(name, LONG).isConverged()).as(name).isTrue();
-      assertThat(services.explain(name).problems().toString()).contains("acquireUninterruptibly");
+      assertThat(
+              swarm.await(
+                  view ->
+                      view.tasksOf(view.serviceNamed(name).id()).stream()
+                          .anyMatch(task -> task.status().isReady()),
+                  LONG))
+          .as(name)
+          .isTrue();
+      assertThat(services.await(name, Duration.ofSeconds(1)))
+          .isInstanceOf(Convergence.TimedOut.class)
+          .asString()
+          .contains("acquireUninterruptibly");
     }
     assertThat(overlapped).containsOnly("update", "kill");
+
+    answer.release(old.size());
+    List.of("update", "kill").forEach(name -> services.awaitConverged(name, LONG));
   }
 
   @Test

@@ -5,8 +5,13 @@ import io.swarm4j.model.RolloutRecord.Kind;
 import io.swarm4j.model.RolloutRecord.Outcome;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Service.SpecRevision;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.TaskErrors;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +57,24 @@ final class RolloutLog {
     return last == null || !(isOpen(last) || last.toVersion() == service.specVersion())
         ? service
         : replaceLast(service, last.ended(outcome, now, cause.isEmpty() ? last.cause() : cause));
+  }
+
+  /**
+   * Records that the current roll-out has failed, together with the error of its latest task that
+   * has ended by itself. The error is stored, because that task may soon be deleted.
+   */
+  static Service failed(Transaction tx, Service service, String why) {
+    String error =
+        tx.tasksOf(service.id()).stream()
+            .filter(
+                task -> TaskEnds.keepsResult(task) && !OutdatedTasks.isOutdated(tx, service, task))
+            .max(Comparator.comparingLong(task -> task.meta().version()))
+            .map(task -> TaskErrors.forExplanation(tx, task))
+            .map(end ->
+                end.state() == TaskState.COMPLETE ? "the task has exited with code 0" : end.err())
+            .orElse("");
+    return ended(
+        service, tx.now(), Outcome.FAILED, error.isEmpty() ? why : why + " (" + error + ")");
   }
 
   /**

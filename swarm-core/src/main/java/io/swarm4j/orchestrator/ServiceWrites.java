@@ -3,8 +3,8 @@ package io.swarm4j.orchestrator;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Hold;
 import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.PayloadReference;
-import io.swarm4j.model.RolloutRecord.Outcome;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Service.SpecRevision;
 import io.swarm4j.model.ServiceId;
@@ -17,6 +17,7 @@ import io.swarm4j.model.UpdatePolicy.WhilePaused;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.UpdateStatus.State;
 import io.swarm4j.model.internal.AbortedRelease;
+import io.swarm4j.model.internal.ImageReference;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.volume.internal.DataPolicies;
@@ -322,7 +323,7 @@ public final class ServiceWrites {
       return abort(tx, service);
     }
     if (Holds.wasNeverRolledOut(service, kept(service, version))) {
-      return update(tx, service, kept(service, version));
+      return update(tx, service, withCurrentLogin(service, kept(service, version)));
     }
     ServiceSpec earlier =
         version == service.previousVersion() && isRollingOut(service)
@@ -370,7 +371,7 @@ public final class ServiceWrites {
    * or was aborted. This rollback cannot itself be rolled back.
    */
   static Service rollbackFailed(Transaction tx, Service service, String why) {
-    Service failed = RolloutLog.ended(service, tx.now(), Outcome.FAILED, why);
+    Service failed = RolloutLog.failed(tx, service, why);
     return tx.put(
         leave(tx, failed, lastGood(service), true)
             .withPreviousVersion(0)
@@ -385,7 +386,7 @@ public final class ServiceWrites {
    */
   private static Service leave(
       Transaction tx, Service service, ServiceSpec earlier, boolean abandons) {
-    Service back = revise(tx, service, earlier);
+    Service back = revise(tx, service, withCurrentLogin(service, earlier));
     if (OutdatedTasks.isOfSameRelease(service.spec(), earlier)) {
       return back;
     }
@@ -393,6 +394,20 @@ public final class ServiceWrites {
         ? back.withAbandonedVersion(service.specVersion())
             .withDeclaredReplicas(service.declaredReplicas())
         : back.withAbandonedVersion(0);
+  }
+
+  /**
+   * Returns an earlier spec with the service's current login, if that login is for the same
+   * registry. The earlier login may have been revoked since.
+   */
+  private static ServiceSpec withCurrentLogin(Service service, ServiceSpec earlier) {
+    Payload login = service.spec().registryLogin();
+    ImageReference image = new ImageReference(earlier.task().container().image());
+    return login != null
+            && image.accepts(login)
+            && image.hasRegistryOf(service.spec().task().container().image())
+        ? earlier.withRegistryLogin(login)
+        : earlier;
   }
 
   /**

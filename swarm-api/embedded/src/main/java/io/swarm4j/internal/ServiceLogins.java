@@ -1,7 +1,5 @@
 package io.swarm4j.internal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.swarm4j.ImageResolver;
 import io.swarm4j.ImageResolver.ResolvedImage;
 import io.swarm4j.model.NotFoundException;
@@ -16,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -30,10 +27,6 @@ public final class ServiceLogins {
    */
   private static final int MAX_LOGINS = 3;
 
-  /** Matches the registry's address in the JSON of a login. Engines ignore the case of the key. */
-  private static final Pattern ADDRESS =
-      Pattern.compile("(?i)\"serveraddress\"\\s*:\\s*\"([^\"]+)\"");
-
   private ServiceLogins() {}
 
   /**
@@ -44,25 +37,12 @@ public final class ServiceLogins {
     return specs.stream()
         .filter(spec -> new ImageReference(image).hasRepositoryOf(spec.task().container().image()))
         .flatMap(spec -> Stream.ofNullable(spec.registryLogin()))
-        .filter(login -> isFor(login, image))
+        .filter(new ImageReference(image)::accepts)
         .map(Payload::bytes)
         .map(Base64.getUrlEncoder()::encodeToString)
         .distinct()
         .limit(MAX_LOGINS)
         .toList();
-  }
-
-  /**
-   * Checks whether a service's login may be sent to the registry of an image. It may not if it
-   * names another registry, which happens when an update changes the image and keeps the login.
-   * Engines with the classic image store would send the login to any registry.
-   */
-  public static boolean isFor(Payload login, String image) {
-    return ADDRESS
-        .matcher(new String(login.bytes(), UTF_8))
-        .results()
-        .map(field -> field.group(1).replace("\\/", "/"))
-        .allMatch(new ImageReference(image)::isInRegistry);
   }
 
   /**

@@ -1,8 +1,11 @@
 package io.swarm4j.model.internal;
 
+import io.swarm4j.model.Payload;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +25,11 @@ public record ImageReference(String text) {
   private static final String LEGACY_HUB = "index.docker.io/";
   private static final Set<String> HUB_HOSTS =
       Set.of("docker.io", "index.docker.io", "registry-1.docker.io", "registry.hub.docker.com");
+
+  /** Matches the registry's address in the JSON of a login. Engines ignore the case of the key. */
+  private static final Pattern LOGIN_ADDRESS =
+      Pattern.compile("(?i)\"serveraddress\"\\s*:\\s*\"([^\"]+)\"");
+
   private static final String OFFICIAL = "library/";
   private static final String DEFAULT_TAG = "latest";
 
@@ -92,6 +100,24 @@ public record ImageReference(String text) {
    */
   public boolean isInRegistry(String address) {
     return host(address).equals(host(Objects.requireNonNullElse(registry(), HUB)));
+  }
+
+  /**
+   * Checks whether a service's login may be sent to this reference's registry. It may not if it
+   * names another registry, which happens when an update changes the image and keeps the login.
+   * Engines with the classic image store would send the login to any registry.
+   */
+  public boolean accepts(Payload login) {
+    return LOGIN_ADDRESS
+        .matcher(new String(login.bytes(), StandardCharsets.UTF_8))
+        .results()
+        .map(field -> field.group(1).replace("\\/", "/"))
+        .allMatch(this::isInRegistry);
+  }
+
+  /** Checks whether another reference names the same registry. */
+  public boolean hasRegistryOf(String other) {
+    return isInRegistry(Objects.requireNonNullElse(new ImageReference(other).registry(), HUB));
   }
 
   private static String host(String address) {

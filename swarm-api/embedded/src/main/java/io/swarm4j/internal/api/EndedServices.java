@@ -159,4 +159,25 @@ final class EndedServices {
     }
     return converged;
   }
+
+  /**
+   * Turns a success into a failure if the service publishes a port, but all its tasks have exited
+   * for good. Nothing would answer on that port.
+   */
+  static Convergence requireServing(View view, Convergence.Converged converged) {
+    Service service = converged.service();
+    boolean hasExited =
+        converged.tasks() == 0
+            && !service.spec().mode().isJob()
+            && !service.spec().endpoint().ports().isEmpty()
+            && !lastOfEndedSlots(view, service).isEmpty()
+            && !isAwaited(view, service);
+    return hasExited
+        ? new Convergence.Paused(
+            service,
+            "it publishes a port, but has exited with code 0 and is not restarted; keep its program"
+                + " running, or remove the port",
+            List.of())
+        : converged;
+  }
 }

@@ -14,17 +14,20 @@ import io.swarm4j.store.internal.TaskErrors;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the first failed task of each version of a service's spec. It receives the changes of the
- * services that a caller awaits, and those of all services in a swarm with {@code docker()}. When
- * many services fail together, only the first few are logged.
+ * Logs the first failed task for each cause and each version of a service's spec. It receives the
+ * changes of the services that a caller awaits, and those of all services in a swarm with {@code
+ * docker()}. When many services fail together, only the first few are logged.
  *
  * <p>The state is confined to the watch loop.
  */
@@ -32,12 +35,17 @@ public final class FirstFailures {
   private static final Logger LOG = LoggerFactory.getLogger(FirstFailures.class);
   private static final int LINES_PER_PERIOD = 10;
   private static final Duration PERIOD = Duration.ofMinutes(1);
+  private static final int REMEMBERED_CAUSES = 16;
+  private static final Pattern IDS = Pattern.compile("[0-9a-z]{25,}|[0-9a-f]{12,}");
 
   private final Watches watches;
   private final Supplier<View> views;
 
-  /** The latest spec version of each service whose failure has been logged. */
-  private final Map<ServiceId, Long> logged = new HashMap<>();
+  /** The causes of each service that have been logged most recently, oldest first. */
+  private final Map<ServiceId, SequencedSet<Cause>> logged = new HashMap<>();
+
+  /** The error of a task without the ids of tasks and containers, which differ in each attempt. */
+  private record Cause(long specVersion, String error) {}
 
   private @Nullable MonotonicTime periodEnd;
   private int failuresInPeriod;
@@ -85,18 +93,26 @@ public final class FirstFailures {
   private void note(View view, Task task) {
     Service service = view.service(task.serviceId());
     ServiceSpec spec = service == null ? null : service.specAt(task.specVersion());
-    if (spec == null
-        || logged.getOrDefault(task.serviceId(), -1L) >= task.specVersion()
-        || !hasRoom()) {
+    if (spec == null) {
       return;
     }
-    logged.put(task.serviceId(), task.specVersion());
     TaskStatus shown = TaskErrors.forExplanation(view, task);
+    String error = shown.err().isEmpty() ? shown.message() : shown.err();
+    Cause cause = new Cause(task.specVersion(), IDS.matcher(error).replaceAll(""));
+    SequencedSet<Cause> known =
+        logged.computeIfAbsent(task.serviceId(), _ -> new LinkedHashSet<>());
+    if (known.contains(cause) || !hasRoom()) {
+      return;
+    }
+    known.add(cause);
+    if (known.size() > REMEMBERED_CAUSES) {
+      known.removeFirst();
+    }
     LOG.warn(
-        "task={} with image={} has failed: {} (further failures of this service are not logged)",
+        "task={} with image={} has failed: {} (further failures with this cause are not logged)",
         view.nameOf(task),
         spec.task().container().image(),
-        shown.err().isEmpty() ? shown.message() : shown.err());
+        error);
   }
 
   /** Counts a failure, and checks whether the current period may have another line. */

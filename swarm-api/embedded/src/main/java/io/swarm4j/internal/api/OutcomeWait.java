@@ -202,6 +202,9 @@ final class OutcomeWait {
         && EndedServices.includes(host, converged.service().spec())) {
       outcome = EndedServices.judge(present.view(), converged);
     }
+    if (outcome instanceof Convergence.Converged converged && !toComplete.contains(id)) {
+      outcome = EndedServices.requireServing(present.view(), converged);
+    }
     Service service = present.view().service(id);
     return deadEnd != null
             && service != null

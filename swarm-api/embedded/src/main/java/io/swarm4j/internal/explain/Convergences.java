@@ -184,11 +184,13 @@ public record Convergences(
         case ROLLBACK_COMPLETED -> {
           RolloutRecord rollback = service.rollouts().get(0);
           if (rollback.kind() == RolloutRecord.Kind.AUTOMATIC_ROLLBACK) {
+            // An automatic rollback always follows the record of the roll-out that has failed.
+            String cause = service.rollouts().get(1).cause();
             return new Verdict(
                 Standing.ROLLED_BACK,
-                rollback.cause(),
+                cause,
                 rollback.startedAt(),
-                new Convergence.RolledBack(service, rollback.cause()));
+                new Convergence.RolledBack(service, cause));
           }
         }
         case COMPLETED -> {}
@@ -200,6 +202,8 @@ public record Convergences(
       return underWay("the swarm is working on it", service.meta().updatedAt());
     } else if (tally.steadyAt().isAfter(now)) {
       return underWay("its tasks have just started", tally.steadyAt().minus(steady));
+    } else if (!ServiceProblems.stopping(view, service).isEmpty()) {
+      return underWay("its former tasks are still stopping", service.meta().updatedAt());
     } else if (!ports.isEmpty()) {
       return underWay("the swarm keeps trying to open its ports", service.meta().updatedAt());
     }

@@ -65,20 +65,26 @@ public final class ServiceProblems {
   }
 
   /**
-   * Returns a problem for each task that was told to stop but is stuck stopping. Such tasks can
-   * remain after the service has converged.
+   * Returns a problem for each task that was told to stop and has not ended yet. Tasks on nodes
+   * that are down are left out, because their end may never be reported.
    */
   static List<Problem> stopping(View view, Service service) {
-    return view.tasksOf(service.id()).stream()
-        .filter(task -> task.status().isStopping() && !task.isDesiredAlive())
-        .map(task ->
-            new Problem(
-                task.id(),
-                view.nameOf(task),
-                task.state(),
-                task.status().reason(),
-                "it is stopping: " + task.status().err()))
-        .toList();
+    List<Problem> problems = new ArrayList<>();
+    for (Task task : view.tasksOf(service.id())) {
+      Node node = task.isDesiredAlive() || task.nodeId() == null ? null : view.node(task.nodeId());
+      if (node != null
+          && node.status().state() != Node.NodeState.DOWN
+          && task.holdsNode()
+          && !task.state().isBefore(TaskState.ASSIGNED)) {
+        String text =
+            task.status().isStopping()
+                ? "it is stopping: " + task.status().err()
+                : "it is stopping on node " + node.hostname();
+        problems.add(
+            new Problem(task.id(), view.nameOf(task), task.state(), task.status().reason(), text));
+      }
+    }
+    return problems;
   }
 
   @SuppressWarnings("ReferenceEquality") // The task is an element of the same list.

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.model.AuthConfig;
 import io.swarm4j.docker.RegistryCredentials;
-import io.swarm4j.internal.ServiceLogins;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.internal.ImageReference;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -36,7 +36,7 @@ public record RegistryLogins(RegistryCredentials credentials, StoredLogins store
    */
   public List<AuthConfig> of(String image, @Nullable Payload given, boolean ofNode) {
     List<AuthConfig> logins = new ArrayList<>();
-    if (given != null && !ServiceLogins.isFor(given, image)) {
+    if (given != null && !new ImageReference(image).accepts(given)) {
       LOG.warn(
           "image={} is requested without the login of its service, because that login is for another registry; update the service with a login for {} (--with-registry-auth)",
           image,
