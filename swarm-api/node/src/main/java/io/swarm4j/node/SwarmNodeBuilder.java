@@ -1,6 +1,7 @@
 package io.swarm4j.node;
 
 import io.swarm4j.Admission;
+import io.swarm4j.ImageResolver;
 import io.swarm4j.Program;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.Workers;
@@ -105,6 +106,7 @@ public final class SwarmNodeBuilder {
   private AccessPolicy access = AccessPolicy.OPEN;
   private final List<Integer> reservedPorts = new ArrayList<>();
   private final List<Admission> admission = new ArrayList<>();
+  private ImageResolver imageResolver = ImageResolver.NONE;
   private @Nullable Duration electionTimeout;
   private @Nullable Duration failover;
   private boolean failoverChosen;
@@ -613,6 +615,20 @@ public final class SwarmNodeBuilder {
   }
 
   /**
+   * Sets a resolver that pins image tags to digests when a spec is stored through this node's
+   * {@link SwarmNode#swarm}. All tasks of a release then run the same image, and applying a spec
+   * again deploys a tag that has moved. By default, tags are stored unchanged.
+   *
+   * @param resolver the resolver, which the node does not close
+   * @return this builder
+   * @since 0.13.0
+   */
+  public SwarmNodeBuilder imageResolver(ImageResolver resolver) {
+    imageResolver = Objects.requireNonNull(resolver, "resolver");
+    return this;
+  }
+
+  /**
    * Sets the policy that decides who may run commands in tasks and attach to tasks. By default,
    * every caller may do so.
    *
@@ -787,6 +803,7 @@ public final class SwarmNodeBuilder {
         externalAuthority,
         access,
         admission,
+        imageResolver,
         electionTimeout(),
         time,
         List.copyOf(reservedPorts),

@@ -7,6 +7,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.swarm4j.Convergence;
+import io.swarm4j.ImageResolver;
+import io.swarm4j.ImageResolver.ResolvedImage;
 import io.swarm4j.Logs;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.jvm.JvmImages;
@@ -40,7 +42,9 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -80,6 +84,24 @@ class SwarmNodeTest {
         .satisfies(node -> assertThat(node.manager().leader()).isTrue())
         .satisfies(node -> assertThat(node.description().trust()).isNotNull());
     assertThat(manager.swarm().view().networks()).anyMatch(network -> network.spec().ingress());
+  }
+
+  @Test
+  void aNodeWithAResolverDeploysATagThatHasMoved() {
+    AtomicReference<String> digest = new AtomicReference<>("sha256:" + "a".repeat(64));
+    ImageResolver registry =
+        (_, _) ->
+            CompletableFuture.completedFuture(
+                Optional.of(new ResolvedImage(digest.get(), "manifest", 1, List.of())));
+    SwarmNode node = nodes.own(nodes.builder("m1").imageResolver(registry).start());
+    node.init();
+    node.swarm().services().apply(TestNodes.idle("web", 1));
+
+    digest.set("sha256:" + "b".repeat(64));
+    node.swarm().services().apply(TestNodes.idle("web", 1));
+
+    assertThat(node.swarm().services().get("web").spec().task().container().image())
+        .endsWith("@" + digest.get());
   }
 
   @Test

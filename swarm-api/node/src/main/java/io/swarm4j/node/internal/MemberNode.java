@@ -597,6 +597,7 @@ public final class MemberNode implements AutoCloseable {
         .localhost(settings.publishOnLocalhost())
         .access(settings.access())
         .admission(settings.admission())
+        .registry(settings.imageResolver())
         .audit(audit)
         .build();
   }

@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal;
 
+import io.swarm4j.ImageResolver;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.RuntimeFactory;
@@ -44,7 +45,10 @@ public final class Rehearsal implements RuntimeFactory, NodeNetwork {
     return settings.runtime() instanceof Rehearsal;
   }
 
-  /** Returns the settings without their addresses, runtimes, admission hooks and fence command. */
+  /**
+   * Returns the settings without their addresses, runtimes, admission hooks, image resolver and
+   * fence command.
+   */
   public static NodeSettings isolate(NodeSettings given) {
     return new NodeSettings(
         given.directory(),
@@ -59,6 +63,7 @@ public final class Rehearsal implements RuntimeFactory, NodeNetwork {
         given.externalAuthority(),
         given.access(),
         List.of(),
+        ImageResolver.NONE,
         given.electionTimeout(),
         given.time(),
         List.of(),

@@ -1,6 +1,7 @@
 package io.swarm4j.node.internal.config;
 
 import io.swarm4j.Admission;
+import io.swarm4j.ImageResolver;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.scheduler.PlacementOptions;
@@ -27,6 +28,7 @@ public record NodeSettings(
     @Nullable CertificateIssuer externalAuthority,
     AccessPolicy access,
     List<Admission> admission,
+    ImageResolver imageResolver,
     Duration electionTimeout,
     Time time,
     List<Integer> reservedPorts,
@@ -63,6 +65,7 @@ public record NodeSettings(
         externalAuthority,
         access,
         admission,
+        imageResolver,
         electionTimeout,
         time,
         reservedPorts,
