@@ -146,6 +146,10 @@ public interface Tasks {
    * io.swarm4j.model.ConflictException} if the task is not running or its runtime rejects the
    * command.
    *
+   * <p>The stage also fails with {@link io.swarm4j.model.UnavailableException} if a command without
+   * a terminal ends before all its input was sent. {@link ExecStreams#allowingUnreadInput} permits
+   * that.
+   *
    * @param task the id, name or unique id prefix of the task
    * @param spec the command with its environment, user and terminal settings
    * @param streams the standard input, output and error of the command

@@ -3,18 +3,23 @@ package io.swarm4j;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
+import io.swarm4j.agent.protocol.ToTask;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UnavailableException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
 import java.io.SequenceInputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,6 +56,13 @@ class CutShortTest {
                             }
                             return 0;
                           })
+                      .command(
+                          "head",
+                          (task, words, streams) ->
+                              streams.stdin().readNBytes(Integer.parseInt(words.getLast())).length
+                                      == 0
+                                  ? 0
+                                  : 7)
                       .command(
                           "wait",
                           (task, words, streams) -> {
@@ -110,6 +122,54 @@ class CutShortTest {
         .isInstanceOf(UnavailableException.class)
         .withCause(failure);
     assertThat(imported).succeedsWithin(LIMIT).isInstanceOf(IOException.class);
+  }
+
+  private CompletionStage<Integer> head(int count, ExecStreams streams) {
+    return swarm.tasks().exec("db.1", List.of("head", Integer.toString(count)), streams);
+  }
+
+  private static ExecStreams from(InputStream input) {
+    return new ExecStreams(input, OutputStream.nullOutputStream(), OutputStream.nullOutputStream());
+  }
+
+  private static ExecStreams zeros(int count) {
+    return from(new ByteArrayInputStream(new byte[count]));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 5_000_000})
+  void aCommandThatLeavesInputUnreadFailsUnlessThatIsAllowed(int size) {
+    assertThat(head(size - 1, zeros(size)))
+        .failsWithin(LIMIT)
+        .withThrowableThat()
+        .havingCause()
+        .isInstanceOf(UnavailableException.class)
+        .withMessageContainingAll("code 7", "allowingUnreadInput");
+    assertThat(head(1, zeros(size).allowingUnreadInput())).succeedsWithin(LIMIT).isEqualTo(7);
+    ExecSpec terminal = ExecSpec.of("head", "1").withTty(true);
+    assertThat(swarm.tasks().exec("db.1", terminal, zeros(size)).exit()).succeedsWithin(LIMIT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, (int) ToTask.FIRST_INPUT_CREDIT, 1_000_000})
+  void aCommandThatReadsExactlyItsInputSucceeds(int size) {
+    for (int attempt = 0; attempt < 20; attempt++) {
+      assertThat(head(size, zeros(size))).succeedsWithin(LIMIT);
+    }
+  }
+
+  @Test
+  void aCommandThatEndsWhileItsInputIsStillOpenFails() throws IOException {
+    try (PipedOutputStream producer = new PipedOutputStream()) {
+      CompletionStage<Integer> exit = head(1, from(new PipedInputStream(producer)));
+      producer.write(1);
+      producer.flush();
+
+      assertThat(exit)
+          .failsWithin(LIMIT)
+          .withThrowableThat()
+          .withMessageContaining("before all its input was sent");
+    }
   }
 
   @Test

@@ -95,6 +95,13 @@ public final class InputPipe extends InputStream {
     return count;
   }
 
+  /** Returns the number of bytes that have been read since the pipe last granted credit. */
+  long uncredited() {
+    synchronized (lock) {
+      return consumed;
+    }
+  }
+
   @Override
   public int available() {
     synchronized (lock) {

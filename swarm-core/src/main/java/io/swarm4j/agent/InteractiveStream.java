@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class InteractiveStream implements TaskStreams.OpenStream {
   private static final int LARGEST_PIECE = 32 * 1024;
 
+  private final Loop loop;
   private final OutputSender<Piece> outlet;
   private final @Nullable InputPipe input;
   private final Function<ExecStreams, Interaction> begin;
@@ -35,6 +36,7 @@ final class InteractiveStream implements TaskStreams.OpenStream {
       Consumer<FromTask> out,
       boolean stdin,
       Function<ExecStreams, Interaction> begin) {
+    this.loop = loop;
     this.outlet =
         new OutputSender<>(loop, credit, piece -> piece.bytes().length, FromTask.Output::new, out);
     this.input =
@@ -69,10 +71,17 @@ final class InteractiveStream implements TaskStreams.OpenStream {
                     ? "the runtime did not report an exit code"
                     : Failures.message(failure))
             : new Outcome.Exited(code);
-    outlet.mark(new FromTask.End(outcome));
-    if (input != null) {
-      input.close();
+    if (input == null) {
+      outlet.mark(new FromTask.End(outcome));
+      return;
     }
+    input.close();
+    // The end follows all credit, from which the manager learns how much input the command has
+    // taken.
+    loop.execute(() -> {
+      outlet.mark(new FromTask.InputCredit(input.uncredited()));
+      outlet.mark(new FromTask.End(outcome));
+    });
   }
 
   @Override

@@ -13,12 +13,15 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -37,8 +40,23 @@ final class RemoteInteraction implements InterruptibleCommand, Consumer<FromTask
 
   private static final int CHUNK = 8 * 1024;
 
+  /** How long the end of the input is awaited after the command has read all that came before. */
+  private static final Duration END_OF_INPUT_LIMIT = Duration.ofSeconds(2);
+
+  /** What the session does with the caller's input. */
+  enum Input {
+    NONE,
+    /** The input is sent until the session ends. */
+    OPTIONAL,
+    /** The session fails unless the command has taken all input. */
+    REQUIRED,
+    /** Like {@link #REQUIRED}, on a node that confirms the input only in halves of the window. */
+    ROUGHLY_REQUIRED
+  }
+
   private final ExecStreams local;
-  private final boolean hasInput;
+  private final Input kind;
+  private final CountDownLatch endOfInput = new CountDownLatch(1);
   private final boolean command;
   private final CompletableFuture<Integer> exit = new CompletableFuture<>();
   private final CompletableFuture<Integer> recorded;
@@ -48,6 +66,7 @@ final class RemoteInteraction implements InterruptibleCommand, Consumer<FromTask
   private final SerialWork input;
   private volatile NodeStreams.@Nullable Stream opened;
   private volatile boolean inputEnded;
+  private volatile boolean interrupted;
   private long written;
   private boolean heapIsFull;
 
@@ -61,13 +80,13 @@ final class RemoteInteraction implements InterruptibleCommand, Consumer<FromTask
    */
   RemoteInteraction(
       ExecStreams local,
-      boolean hasInput,
+      Input kind,
       boolean command,
       Executor threads,
       BiConsumer<@Nullable Integer, @Nullable Throwable> record) {
     this.recorded = exit.whenComplete(record);
     this.local = local;
-    this.hasInput = hasInput;
+    this.kind = kind;
     this.command = command;
     this.output = new SerialWork(threads, this::write);
     this.input = new SerialWork(threads, this::pump);
@@ -81,7 +100,7 @@ final class RemoteInteraction implements InterruptibleCommand, Consumer<FromTask
   void begin(Function<Consumer<FromTask>, NodeStreams.Stream> open) {
     opened = open.apply(this);
     wake(output);
-    if (hasInput) {
+    if (kind != Input.NONE) {
       wake(input);
     }
   }
@@ -107,7 +126,7 @@ final class RemoteInteraction implements InterruptibleCommand, Consumer<FromTask
       inputRoom.addAndGet(more.bytes());
       wake(input);
     } else {
-      if (part instanceof FromTask.End) {
+      if (part instanceof FromTask.End && !requiresInput()) {
         inputEnded = true;
       }
       arrived.add(part);
@@ -162,13 +181,49 @@ final class RemoteInteraction implements InterruptibleCommand, Consumer<FromTask
   }
 
   private void end(Outcome outcome) {
+    boolean cutShort = outcome instanceof Outcome.Exited && requiresInput() && !hasTakenAllInput();
+    inputEnded = true;
     if (outcome instanceof Outcome.Exited exited) {
-      exit.complete(exited.code());
+      if (cutShort) {
+        exit.completeExceptionally(
+            new UnavailableException(
+                "the command has exited with code "
+                    + exited.code()
+                    + " before all its input was sent; if it may stop reading, call ExecStreams.allowingUnreadInput()"));
+      } else {
+        exit.complete(exited.code());
+      }
     } else if (outcome instanceof Outcome.Failed failed) {
       exit.completeExceptionally(failed.toException());
     } else {
       exit.complete(0);
     }
+  }
+
+  private boolean requiresInput() {
+    return (kind == Input.REQUIRED || kind == Input.ROUGHLY_REQUIRED)
+        && !interrupted
+        && !exit.isDone();
+  }
+
+  /**
+   * Checks whether the input has ended, and the node has passed all of it to the command. A fast
+   * command can exit before the pump has seen that end, so this method waits briefly for it.
+   */
+  private boolean hasTakenAllInput() {
+    try {
+      return isConfirmed()
+          && endOfInput.await(END_OF_INPUT_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+          && isConfirmed();
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private boolean isConfirmed() {
+    long unconfirmed = ToTask.FIRST_INPUT_CREDIT - inputRoom.get();
+    return kind == Input.REQUIRED ? unconfirmed == 0 : unconfirmed < ToTask.FIRST_INPUT_CREDIT / 2;
   }
 
   private void pump() {
@@ -178,6 +233,7 @@ final class RemoteInteraction implements InterruptibleCommand, Consumer<FromTask
         int count = local.stdin().read(chunk, 0, (int) Math.min(CHUNK, inputRoom.get()));
         if (count < 0) {
           inputEnded = true;
+          endOfInput.countDown();
           send(new ToTask.InputEnd());
         } else {
           inputRoom.addAndGet(-count);
@@ -204,6 +260,7 @@ final class RemoteInteraction implements InterruptibleCommand, Consumer<FromTask
 
   @Override
   public void interrupt() {
+    interrupted = true;
     inputEnded = true;
     send(new ToTask.Interrupt());
   }

@@ -10,6 +10,8 @@ import io.swarm4j.agent.protocol.TaskRequest;
 import io.swarm4j.event.AuditEvent;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.PermissionDeniedException;
@@ -18,6 +20,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.State;
 import io.swarm4j.stream.AccessPolicy.Access;
 import io.swarm4j.stream.AccessPolicy.Action;
+import io.swarm4j.stream.RemoteInteraction.Input;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -38,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe, and none of its methods block.
  */
 public final class TaskConsole {
+  /** The feature level from which a node reports exactly how much input a command has read. */
+  private static final int EXACT_CREDIT_LEVEL = 13;
+
   private final NodeStreams streams;
   private final Supplier<Instant> clock;
   private final Executor threads;
@@ -82,10 +88,16 @@ public final class TaskConsole {
     audit.record(
         new AuditEvent.ExecStarted(
             clock.get(), spec.actor(), task.id(), name, session, spec.command(), spec.tty()));
+    Input input =
+        !spec.stdin()
+            ? Input.NONE
+            : spec.tty() || local.unreadInputAllowed()
+                ? Input.OPTIONAL
+                : required(state.node(node));
     return begin(
         node,
         new TaskRequest.Exec(task.id(), spec),
-        spec.stdin(),
+        input,
         local,
         new Record(spec.actor(), task, name, session));
   }
@@ -106,7 +118,7 @@ public final class TaskConsole {
     return begin(
         node,
         new TaskRequest.Attach(task.id(), stdin),
-        stdin,
+        stdin ? Input.OPTIONAL : Input.NONE,
         local,
         new Record(actor, task, name, session));
   }
@@ -157,6 +169,13 @@ public final class TaskConsole {
     }
   }
 
+  private static Input required(@Nullable Node node) {
+    NodeDescription description = node == null ? null : node.description();
+    return description != null && description.featureLevel() < EXACT_CREDIT_LEVEL
+        ? Input.ROUGHLY_REQUIRED
+        : Input.REQUIRED;
+  }
+
   private static NodeId nodeOf(Task task, String name) {
     if (task.nodeId() == null) {
       throw new ConflictException(
@@ -170,10 +189,10 @@ public final class TaskConsole {
   }
 
   private Interaction begin(
-      NodeId node, TaskRequest request, boolean stdin, ExecStreams local, Record record) {
+      NodeId node, TaskRequest request, Input input, ExecStreams local, Record record) {
     RemoteInteraction interaction =
         new RemoteInteraction(
-            local, stdin, request instanceof TaskRequest.Exec, threads, record::ended);
+            local, input, request instanceof TaskRequest.Exec, threads, record::ended);
     interaction.begin(receiver -> streams.open(node, request, RemoteInteraction.CREDIT, receiver));
     return interaction;
   }

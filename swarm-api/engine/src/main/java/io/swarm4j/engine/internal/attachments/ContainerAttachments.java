@@ -175,7 +175,8 @@ public record ContainerAttachments(Access access, PerSwarm<StaleAttachmentSweepe
         .exec(
             task.toString(),
             ExecSpec.builder().command(List.of(command)).stdin(true).actor(access.actor()).build(),
-            new ExecStreams(new ByteArrayInputStream(input), out, OutputStream.nullOutputStream()))
+            new ExecStreams(new ByteArrayInputStream(input), out, OutputStream.nullOutputStream())
+                .allowingUnreadInput())
         .exit()
         .toCompletableFuture()
         .join();

@@ -43,7 +43,8 @@ final class Hijack {
       run =
           begin.apply(
               new ExecStreams(
-                  input, new FramedOutput(out, tty, STDOUT), new FramedOutput(out, tty, STDERR)));
+                      input, new FramedOutput(out, tty, STDOUT), new FramedOutput(out, tty, STDERR))
+                  .allowingUnreadInput());
     } catch (RuntimeException refused) {
       run = Interaction.failed(refused);
     }
