@@ -2,6 +2,7 @@ package io.swarm4j.agent;
 
 import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.internal.EndFacts;
+import io.swarm4j.agent.internal.EndFacts.Watch;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
@@ -33,13 +34,16 @@ final class FinalStatus {
   private static final String STOPPED_BY_CLIENT =
       "task: stopped by another client of the container engine";
 
+  private static final String MAY_BE_STOPPED =
+      "the container has exited while no node was watching, and may have been stopped";
+
   private FinalStatus() {}
 
   /** Returns the cause of an exit. */
-  static EndCause causeOf(Exit exit, EndFacts facts) {
+  private static EndCause causeOf(Exit exit, EndFacts facts, boolean job) {
     if (TaskEnds.OUTAGE.equals(exit.reason())) {
       return EndCause.SWARM;
-    } else if (exit.outOfMemory() || !(exit.reason() instanceof Reason.Exited)) {
+    } else if (!(exit.reason() instanceof Reason.Exited)) {
       return EndCause.ITSELF;
     }
     return switch (facts.stop()) {
@@ -47,7 +51,7 @@ final class FinalStatus {
       case BY_CLIENT -> EndCause.OTHER_CLIENT;
       case BY_ENGINE -> EndCause.SHUTDOWN;
       case NONE ->
-          facts.restartedUnseen()
+          (facts.restartedUnseen() || (job && facts.watch() == Watch.NONE))
                   && (CODES_OF_A_SHUTDOWN.contains(exit.code())
                       || exit.code() == SIGNALLED + facts.stopSignal())
               ? EndCause.UNKNOWN
@@ -71,8 +75,9 @@ final class FinalStatus {
       // A task that was shut down is replaced whatever its restart policy says.
       return of(last, now, TaskState.SHUTDOWN, "shutdown", "", exit.reason());
     }
-    EndCause cause = causeOf(exit, facts);
     ServiceSpec spec = assignment == null ? null : assignment.service();
+    boolean job = spec != null && spec.mode().isJob();
+    EndCause cause = causeOf(exit, facts, job);
     TaskStatus status =
         switch (cause) {
           case ITSELF -> result(last, now, exit);
@@ -81,29 +86,31 @@ final class FinalStatus {
                   ? lost(last, now, node, "the node ended while it was stopping the task")
                   : StopCause.desired(Duration.ZERO, assignment.task().status()).end(last, now);
           case OTHER_CLIENT ->
-              spec != null && spec.mode().isJob() && exit.code() == 0
+              job && exit.code() == 0
                   ? of(last, now, TaskState.FAILED, "started", STOPPED_BY_CLIENT, exit.reason())
                   : result(last, now, exit);
           case SHUTDOWN -> lost(last, now, node, "the container engine has shut down");
-          case UNKNOWN ->
-              spec != null && spec.task().effectiveRestart().condition() == RestartCondition.NONE
-                  ? result(last, now, exit)
-                  : lost(
-                      last,
-                      now,
-                      node,
-                      "the container has exited unseen, and its engine or machine has restarted");
+          case UNKNOWN -> {
+            if (spec == null
+                || spec.task().effectiveRestart().condition() != RestartCondition.NONE) {
+              yield lost(last, now, node, MAY_BE_STOPPED);
+            }
+            String err = "task: the outcome is unknown, because " + MAY_BE_STOPPED;
+            yield job
+                ? of(last, now, TaskState.FAILED, "started", err, exit.reason())
+                : result(last, now, exit);
+          }
         };
     if (cause != EndCause.ITSELF) {
       return status.withEndCause(cause);
     }
     // A server exits with 0 on docker stop. The wait for a compose file must not count that.
     boolean mayBeStopped =
-        facts.beforeAdoption()
+        facts.watch() != Watch.LIVE
             && status.state() == TaskState.COMPLETE
             && spec != null
             && ComposeProject.includes(spec)
-            && !spec.mode().isJob();
+            && !job;
     return mayBeStopped ? status.withEndCause(EndCause.UNKNOWN) : status;
   }
 

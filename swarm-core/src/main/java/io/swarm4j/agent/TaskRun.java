@@ -608,6 +608,7 @@ final class TaskRun {
     if (end.endCause() == TaskStatus.EndCause.UNKNOWN
         && endFacts().restartedUnseen()
         && end.state() != TaskState.SHUTDOWN
+        && !assignment().service().mode().isJob()
         && !assignment().task().state().isTerminal()) {
       LOG.warn(
           "task={} keeps its exit code {}, because its restart condition is none, but a restart of its"

@@ -34,12 +34,16 @@ class FinalStatusTest {
           NONE,      false,     137,  false,  false, ANY,        ITSELF,       FAILED
           NONE,      true,      1,    false,  true,  ANY,        ITSELF,       FAILED
           NONE,      true,      143,  false,  true,  ANY,        ITSELF,       FAILED
-          NONE,      true,      137,  true,   true,  ANY,        ITSELF,       FAILED
+          NONE,      false,     137,  true,   true,  ANY,        ITSELF,       FAILED
+          NONE,      true,      137,  true,   true,  ANY,        UNKNOWN,      SHUTDOWN
+          BY_CLIENT, false,     0,    true,   true,  ANY,        OTHER_CLIENT, FAILED
+          BY_ENGINE, false,     137,  true,   true,  ANY,        SHUTDOWN,     SHUTDOWN
           NONE,      true,      0,    false,  true,  ANY,        UNKNOWN,      SHUTDOWN
           NONE,      true,      130,  false,  false, ON_FAILURE, UNKNOWN,      SHUTDOWN
           NONE,      true,      137,  false,  false, ANY,        UNKNOWN,      SHUTDOWN
           NONE,      true,      255,  false,  false, ANY,        UNKNOWN,      SHUTDOWN
-          NONE,      true,      0,    false,  true,  NONE,       UNKNOWN,      COMPLETE
+          NONE,      true,      0,    false,  true,  NONE,       UNKNOWN,      FAILED
+          NONE,      true,      0,    false,  false, NONE,       UNKNOWN,      COMPLETE
           NONE,      true,      255,  false,  false, NONE,       UNKNOWN,      FAILED
           BY_ENGINE, false,     0,    false,  true,  NONE,       SHUTDOWN,     SHUTDOWN
           BY_ENGINE, false,     1,    false,  false, ANY,        SHUTDOWN,     SHUTDOWN

@@ -6,6 +6,7 @@ import io.swarm4j.Swarm;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.internal.EndFacts;
 import io.swarm4j.agent.internal.LastingContainer;
+import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
@@ -50,6 +51,7 @@ class OutsideStopsTest {
   enum Event {
     DOCKER_STOP,
     DOCKER_STOP_WHILE_DETACHED,
+    FORGOTTEN_STOP_WHILE_DETACHED,
     SURVIVED_SIGNAL,
     ENGINE_RESTART,
     ENGINE_RESTART_WHILE_DETACHED,
@@ -81,10 +83,12 @@ class OutsideStopsTest {
     "END_WHILE_DETACHED,            ON_FAILURE, ITSELF,       COMPLETE",
     "ENGINE_RESTART,                NONE,       SHUTDOWN,     SHUTDOWN",
     "ENGINE_RESTART_WHILE_DETACHED, ON_FAILURE, UNKNOWN,      SHUTDOWN",
-    "ENGINE_RESTART_WHILE_DETACHED, NONE,       UNKNOWN,      COMPLETE",
+    "ENGINE_RESTART_WHILE_DETACHED, NONE,       UNKNOWN,      FAILED",
+    "FORGOTTEN_STOP_WHILE_DETACHED, ON_FAILURE, UNKNOWN,      SHUTDOWN",
+    "FORGOTTEN_STOP_WHILE_DETACHED, NONE,       UNKNOWN,      FAILED",
     "ENGINE_CRASH_WHILE_DETACHED,   ON_FAILURE, UNKNOWN,      SHUTDOWN"
   })
-  void jobCompletesOnlyIfNobodyIsKnownToHaveStoppedIt(
+  void jobCompletesOnlyIfItsEndIsKnownToBeItsOwn(
       Event event, RestartCondition condition, EndCause cause, TaskState state) {
     open();
     swarm
@@ -107,25 +111,33 @@ class OutsideStopsTest {
       swarm.detach();
     }
 
-    try (Warnings warnings = new Warnings()) {
-      cause(event, container);
-      if (detaches) {
-        open();
-      }
-
-      assertThat(swarm.await(view -> view.task(task.id()).state().isTerminal(), LIMIT)).isTrue();
-      Task ended = swarm.view().task(task.id());
-      assertThat(TaskEnds.cause(ended)).isEqualTo(cause);
-      assertThat(ended.state()).isEqualTo(state);
-      assertThat(ended.status().container().exitCode()).isNotNull();
-      assertThat(warnings.containing("keeps its exit code"))
-          .hasSize(cause == EndCause.UNKNOWN && state == TaskState.COMPLETE ? 1 : 0);
+    cause(event, container);
+    if (detaches) {
+      open();
     }
+
+    assertThat(swarm.await(view -> view.task(task.id()).state().isTerminal(), LIMIT)).isTrue();
+    Task ended = swarm.view().task(task.id());
+    assertThat(TaskEnds.cause(ended)).isEqualTo(cause);
+    assertThat(ended.state()).isEqualTo(state);
+    assertThat(ended.status().container().exitCode()).isNotNull();
+    assertThat(ended.status().err().contains("the outcome is unknown"))
+        .isEqualTo(cause == EndCause.UNKNOWN && state == TaskState.FAILED);
   }
 
   private void cause(Event event, String container) {
     switch (event) {
       case DOCKER_STOP, DOCKER_STOP_WHILE_DETACHED -> host.docker("stop", container);
+      case FORGOTTEN_STOP_WHILE_DETACHED -> {
+        host.docker("stop", container);
+        // These 260 events push the stop out of the 256 that the engine remembers.
+        try (EngineConnection engine = EngineConnection.open(EngineAddress.of(host.uri()), LIMIT)) {
+          for (int i = 0; i < 130; i++) {
+            engine.calls().createVolumeCmd().withName("filler").exec();
+            engine.calls().removeVolumeCmd("filler").exec();
+          }
+        }
+      }
       case SURVIVED_SIGNAL, END_WHILE_DETACHED -> {
         host.docker("kill", "-s", "HUP", container);
         host.docker("exec", "-d", container, "touch", "/tmp/done");

@@ -8,18 +8,28 @@ package io.swarm4j.agent.internal;
  * @param restartedUnseen whether the exit was not seen, and the engine or machine has provably
  *     restarted since the program last ran
  * @param stopSignal the number of the program's stop signal
- * @param beforeAdoption whether the program had exited before the node's process began to watch it
+ * @param watch how the node knows the time before the exit
  */
-public record EndFacts(Stop stop, boolean restartedUnseen, int stopSignal, boolean beforeAdoption) {
+public record EndFacts(Stop stop, boolean restartedUnseen, int stopSignal, Watch watch) {
   /** The facts about a program that nobody is known to have disturbed. */
   public static final EndFacts NONE = new EndFacts(Stop.NONE, false, 0);
 
   public EndFacts(Stop stop, boolean restartedUnseen, int stopSignal) {
-    this(stop, restartedUnseen, stopSignal, false);
+    this(stop, restartedUnseen, stopSignal, Watch.LIVE);
   }
 
-  public EndFacts withBeforeAdoption(boolean unwatched) {
-    return new EndFacts(stop, restartedUnseen, stopSignal, unwatched);
+  public EndFacts with(Watch other) {
+    return new EndFacts(stop, restartedUnseen, stopSignal, other);
+  }
+
+  /** The source of the node's knowledge about the time before an exit. */
+  public enum Watch {
+    /** The node's process has watched the program. */
+    LIVE,
+    /** The program had exited before the node's process began, but the engine recalls that time. */
+    RECALLED,
+    /** The program had exited before the node's process began, and nothing records that time. */
+    NONE
   }
 
   /** The sender of a signal that has ended a program. */

@@ -382,11 +382,11 @@ public final class EngineConnection implements AutoCloseable {
   }
 
   /**
-   * Returns the events of a container's signals that the engine still remembers from a period of
-   * its own clock. This method blocks until that period is over.
+   * Returns all events that the engine still remembers up to a time of its own clock, oldest first.
+   * Docker remembers 256 events. This method blocks until that time.
    */
-  public List<JsonNode> signals(String container, Instant since, Instant until) {
-    return events("container", container, "kill", since, until);
+  public List<JsonNode> eventsUntil(Instant until) {
+    return getSequence("/events?since=1&until=" + timestamp(until));
   }
 
   /**
@@ -398,23 +398,17 @@ public final class EngineConnection implements AutoCloseable {
     ObjectNode filters = JSON.createObjectNode();
     filters.putArray(filter).add(value);
     filters.putArray("event").add(action);
-    String path =
-        String.format(
-            Locale.ROOT,
-            "/events?since=%d.%09d&until=%d.%09d&filters=%s",
-            since.getEpochSecond(),
-            since.getNano(),
-            until.getEpochSecond(),
-            until.getNano(),
-            URLEncoder.encode(filters.toString(), UTF_8));
-    try (Response response =
-        http.execute(Request.builder().method(Request.Method.GET).path(path).build())) {
-      return response.getStatusCode() == 200
-          ? JSON.readerFor(JsonNode.class).<JsonNode>readValues(response.getBody()).readAll()
-          : List.of();
-    } catch (IOException broken) {
-      throw new UncheckedIOException(broken);
-    }
+    return getSequence(
+        "/events?since="
+            + timestamp(since)
+            + "&until="
+            + timestamp(until)
+            + "&filters="
+            + URLEncoder.encode(filters.toString(), UTF_8));
+  }
+
+  private static String timestamp(Instant time) {
+    return String.format(Locale.ROOT, "%d.%09d", time.getEpochSecond(), time.getNano());
   }
 
   private Answer ask(Request.Builder request, String path) {

@@ -49,7 +49,8 @@ record ContainerExits(ContainerTools tools) {
   Exit of(InspectContainerResponse found, @Nullable InspectImageResponse image) {
     ContainerState state = found.getState();
     int code = Objects.requireNonNullElse(state.getExitCodeLong(), 0L).intValue();
-    if (Boolean.TRUE.equals(state.getOOMKilled())) {
+    // The engine sets OOMKilled if any process of the container was killed since its start.
+    if (code != 0 && Boolean.TRUE.equals(state.getOOMKilled())) {
       return new Exit(code, true, "out of memory");
     }
     String error = Objects.requireNonNullElse(state.getError(), "");

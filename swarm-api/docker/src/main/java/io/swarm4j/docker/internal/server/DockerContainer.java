@@ -17,6 +17,7 @@ import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.EndFacts;
+import io.swarm4j.agent.internal.EndFacts.Watch;
 import io.swarm4j.agent.internal.LastUsage;
 import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.agent.internal.LeaseGuard;
@@ -998,15 +999,18 @@ final class DockerContainer extends EngineTask
         return;
       }
       Exit exit = exitOf(found);
-      if (adopted != null && !EngineContainers.runs(adopted) && !guard.isStopping()) {
-        witness.recall(found);
-      }
+      Watch watch =
+          adopted == null || EngineContainers.runs(adopted)
+              ? Watch.LIVE
+              : !guard.isStopping() && witness.recall(found, stopTimeout(found))
+                  ? Watch.RECALLED
+                  : Watch.NONE;
       EndFacts facts =
           guard.isStopping() || !isWanted()
               ? new EndFacts(EndFacts.Stop.BY_NODE, false, 0)
               : witness.facts(found, exit.code(), stopSignalOf(found), stopTimeout(found));
       if (lifecycle.exit()) {
-        endFacts = facts.withBeforeAdoption(adopted != null && !EngineContainers.runs(adopted));
+        endFacts = facts.with(watch);
         ended(exit, !mayBeStartedAgain(exit));
       }
     } else if (state.getHealth() != null

@@ -71,21 +71,30 @@ final class StopWitness {
    * Records the signals that the engine remembers of a container that has exited before its
    * adoption. An engine that has restarted since knows only the signals of its own clean-up, so it
    * is not asked. This method blocks.
+   *
+   * @param grace the time that the container has to exit after its stop signal
+   * @return whether the engine's events cover the time in which a stop could have caused the exit
    */
-  void recall(InspectContainerResponse exited) {
+  boolean recall(InspectContainerResponse exited, Duration grace) {
     Instant started = EngineRestarts.timeOf(exited.getState().getStartedAt());
     Instant finished = EngineRestarts.timeOf(exited.getState().getFinishedAt());
-    if (started != null
-        && finished != null
-        && finished.isAfter(started)
-        && !engine.isPodman()
-        && !EngineRestarts.happenedSince(exited, engine)) {
-      for (JsonNode kill : engine.signals(exited.getId(), started, finished.plus(LATE_EVENT))) {
-        signals.put(
-            number(kill.at("/Actor/Attributes/signal").asText()),
-            Instant.EPOCH.plusNanos(kill.path("timeNano").asLong()));
+    if (started == null
+        || finished == null
+        || engine.isPodman()
+        || EngineRestarts.happenedSince(exited, engine)) {
+      return false;
+    }
+    boolean covered = false;
+    for (JsonNode event : engine.eventsUntil(finished.plus(LATE_EVENT))) {
+      Instant time = Instant.EPOCH.plusNanos(event.path("timeNano").asLong());
+      covered |= time.isBefore(started) || time.isBefore(finished.minus(window(grace)));
+      if (event.path("Action").asText().equals("kill")
+          && event.at("/Actor/ID").asText().equals(exited.getId())
+          && !time.isBefore(started)) {
+        signals.put(number(event.at("/Actor/Attributes/signal").asText()), time);
       }
     }
+    return covered;
   }
 
   /** Records the event with which the engine completes {@code docker stop}. */
@@ -142,13 +151,16 @@ final class StopWitness {
   private boolean wasEndedBySignal(
       InspectContainerResponse exited, int code, int stopSignal, Duration grace) {
     Instant finished = EngineRestarts.timeOf(exited.getState().getFinishedAt());
-    Duration window = grace.compareTo(MIN_GRACE) < 0 ? MIN_GRACE : grace;
     return signals.containsKey(KILL)
         || (code > SIGNALLED && signals.containsKey(code - SIGNALLED))
         || Stream.of(stopSignal, TERM)
             .map(signals::get)
-            .anyMatch(
-                sent -> sent != null && finished != null && !finished.isAfter(sent.plus(window)));
+            .anyMatch(sent ->
+                sent != null && finished != null && !finished.isAfter(sent.plus(window(grace))));
+  }
+
+  private static Duration window(Duration grace) {
+    return grace.compareTo(MIN_GRACE) < 0 ? MIN_GRACE : grace;
   }
 
   /** Returns the number of a signal such as {@code SIGINT} or {@code 2}, or 0 if it is unknown. */
