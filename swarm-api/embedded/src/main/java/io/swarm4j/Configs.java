@@ -36,8 +36,8 @@ public interface Configs {
 
   /**
    * Creates a config, or adds a version if the latest version has a different spec. A program can
-   * therefore make this call at every start. As with {@link #addVersion}, a new version replaces no
-   * task.
+   * therefore make this call at every start. As with {@link #addVersion}, a new version replaces
+   * the tasks that use the config.
    *
    * @param spec the name, content and labels of the config
    * @return the latest version of the config
@@ -59,9 +59,9 @@ public interface Configs {
   }
 
   /**
-   * Adds a version to an existing config. Tasks that start from now on receive the new version,
-   * unless their reference selects a specific version. To update all running tasks as well, use
-   * {@link #rotate}.
+   * Adds a version to an existing config. The tasks that use the config are replaced, unless their
+   * reference selects a specific version or another {@link io.swarm4j.model.ChangePolicy}. To
+   * update all tasks and wait for them, use {@link #rotate}.
    *
    * @param spec the name of the existing config, with the new content
    * @return the new version of the config
@@ -108,8 +108,9 @@ public interface Configs {
    * their confirmation.
    *
    * <p>A running task receives the new file in place if its reference has the change policy {@code
-   * HOT} or {@code SIGNAL}. All other tasks are replaced under the update policy of their service.
-   * References that select an earlier version are changed to select the new version.
+   * HOT} or {@code SIGNAL}. All other tasks are replaced under the update policy of their service,
+   * except those of a job, which finish their run. References that select an earlier version are
+   * changed to select the new version.
    *
    * @param spec the name of the existing config, with the new content
    * @param timeout how long to wait for the confirmations; the rotation continues after the timeout

@@ -38,8 +38,8 @@ public interface Secrets {
 
   /**
    * Creates a secret, or adds a version if the latest version has a different spec. A program can
-   * therefore make this call at every start. As with {@link #addVersion}, a new version replaces no
-   * task.
+   * therefore make this call at every start. As with {@link #addVersion}, a new version replaces
+   * the tasks that use the secret.
    *
    * @param spec the name, content and labels of the secret
    * @return the latest version of the secret
@@ -61,9 +61,9 @@ public interface Secrets {
   }
 
   /**
-   * Adds a version to an existing secret. Tasks that start from now on receive the new version,
-   * unless their reference selects a specific version. To update all running tasks as well, use
-   * {@link #rotate}.
+   * Adds a version to an existing secret. The tasks that use the secret are replaced, unless their
+   * reference selects a specific version or another {@link io.swarm4j.model.ChangePolicy}. To
+   * update all tasks and wait for them, use {@link #rotate}.
    *
    * @param spec the name of the existing secret, with the new content
    * @return the new version of the secret
@@ -110,8 +110,9 @@ public interface Secrets {
    * their confirmation.
    *
    * <p>A running task receives the new file in place if its reference has the change policy {@code
-   * HOT} or {@code SIGNAL}. All other tasks are replaced under the update policy of their service.
-   * References that select an earlier version are changed to select the new version.
+   * HOT} or {@code SIGNAL}. All other tasks are replaced under the update policy of their service,
+   * except those of a job, which finish their run. References that select an earlier version are
+   * changed to select the new version.
    *
    * @param spec the name of the existing secret, with the new content
    * @param timeout how long to wait for the confirmations; the rotation continues after the timeout

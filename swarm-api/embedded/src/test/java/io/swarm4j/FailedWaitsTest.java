@@ -3,10 +3,13 @@ package io.swarm4j;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.model.ChangePolicy;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.SecretReference;
 import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UpdatePolicy;
@@ -67,7 +70,10 @@ class FailedWaitsTest {
   @Test
   void theLinesAreOmittedIfASecretHasChangedSince() {
     try (Swarm swarm = talkingSwarm()) {
-      swarm.services().apply(DB);
+      swarm
+          .services()
+          .apply(
+              DB.withSecret(new SecretReference("key", FileTarget.of("key"), ChangePolicy.NONE)));
       assertThat(swarm.services().await("db", LIMIT).isConverged()).isFalse();
       swarm.secrets().apply(SecretSpec.of("key", "another"));
 

@@ -347,23 +347,24 @@ class StacksTest {
   }
 
   @Test
-  void aNewVersionThatRunningTasksDoNotGetIsAWarning() {
+  void aChangedConfigReplacesTheTasksUnlessTheirEntryNamesAnotherPolicy() {
     String text =
         """
         services:
-          old: {image: nginx, configs: [site]}
-          hot: {image: nginx, configs: [{source: site, x-on-change: hot}]}
-          new: {image: 'nginx:1', configs: [site]}
+          plain: {image: nginx, configs: [site]}
+          kept: {image: nginx, configs: [{source: site, x-on-change: none}]}
         configs: {site: {content: one}}
         """;
-    assertThat(stacks.deploy(read("a", text)).warnings()).isEmpty();
+    stacks.deploy(read("a", text));
+    stacks.awaitConverged("a", SimSwarm.LONG);
 
-    String changed = text.replace("one", "two").replace("nginx:1", "nginx:2");
-    assertThat(stacks.deploy(read("a", changed)).warnings())
-        .containsExactly(
-            "a_old: running tasks keep the former version of config a_site; set x-on-change to"
-                + " restart, signal or hot so that they receive new versions");
-    assertThat(stacks.deploy(read("a", changed)).warnings()).isEmpty();
+    assertThat(stacks.deploy(read("a", text.replace("one}}", "two}}"))).warnings()).isEmpty();
+    stacks.awaitConverged("a", SimSwarm.LONG);
+
+    assertThat(List.of("a_plain", "a_kept"))
+        .map(name ->
+            sim.running(name).getFirst().status().container().payloads().getFirst().version())
+        .containsExactly(2, 1);
   }
 
   @Test

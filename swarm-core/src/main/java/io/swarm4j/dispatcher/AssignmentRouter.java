@@ -5,6 +5,7 @@ import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.PayloadVersion;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoredRecord;
@@ -108,7 +109,8 @@ final class AssignmentRouter {
         refresh(commit.after(), change.latest().scope(), news.which(), touched);
       } else if (change.before() instanceof Service before
           && change.after() instanceof Service after
-          && VolumeSharing.differ(before.spec(), after.spec())) {
+          && (VolumeSharing.differ(before.spec(), after.spec())
+              || !payloads(before).equals(payloads(after)))) {
         commit.after().tasksOf(after.id()).stream()
             .filter(task -> task.isDesiredAlive() && task.holdsNode())
             .filter(task -> !task.state().isBefore(TaskState.ASSIGNED))
@@ -138,6 +140,10 @@ final class AssignmentRouter {
           .filter(task -> task.state() == TaskState.ASSIGNED && task.isDesiredAlive())
           .forEach(task -> resend(task.id()));
     }
+  }
+
+  private static List<PayloadReference> payloads(Service service) {
+    return service.spec().task().container().payloads();
   }
 
   private void taskChanged(Task task, Change change, Commit commit, Set<Session> touched) {

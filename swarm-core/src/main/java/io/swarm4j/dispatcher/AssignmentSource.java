@@ -5,6 +5,7 @@ import io.swarm4j.agent.TaskContext.TaskFile.Kind;
 import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.Attachment;
+import io.swarm4j.model.ChangePolicy;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobStatus;
@@ -18,6 +19,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.internal.ChangePolicies;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.VersionedNames;
@@ -56,7 +58,11 @@ final class AssignmentSource {
         task,
         spec,
         view.nameOf(task),
-        files(view, task, spec.task().container()),
+        files(
+            view,
+            task,
+            spec.task().container(),
+            (service == null ? spec : service.spec()).task().container()),
         task.isDesiredAlive() ? networks(view, task) : List.of(),
         scope == null ? null : scope.id(),
         scope != null && ScopePolicies.checksImages(view, scope.name()),
@@ -105,7 +111,8 @@ final class AssignmentSource {
    * Returns the secret and config files that the leader sends to a task's node. Once the task has
    * started, the result omits the files that cannot be updated in a running task.
    */
-  private static List<TaskFile> files(View view, Task task, ContainerSpec container) {
+  private static List<TaskFile> files(
+      View view, Task task, ContainerSpec container, ContainerSpec current) {
     if (!task.isDesiredAlive()
         || (container.secrets().isEmpty() && container.configs().isEmpty())) {
       return List.of();
@@ -114,7 +121,9 @@ final class AssignmentSource {
     List<TaskFile> files = new ArrayList<>();
     for (PayloadReference reference : container.payloads()) {
       VersionedPayload payload = VersionedNames.payload(view.in(task.scope()), reference);
-      if (payload != null && (!started || reference.onChange().reachesRunningTasks())) {
+      ChangePolicy policy =
+          started ? ChangePolicies.effective(reference, current) : reference.onChange();
+      if (payload != null && (!started || policy.reachesRunningTasks())) {
         files.add(
             new TaskFile(
                 reference.isSecret() ? Kind.SECRET : Kind.CONFIG,
@@ -122,7 +131,7 @@ final class AssignmentSource {
                 payload.data(),
                 payload.templated(),
                 payload.which(),
-                reference.onChange()));
+                policy));
       }
     }
     return files;

@@ -4,10 +4,12 @@ package io.swarm4j.model;
 public enum ChangePolicy {
   /**
    * Running tasks keep the old version, and only tasks that start later receive the new version.
-   * This is the default.
    */
   NONE,
-  /** Running tasks are replaced according to the service's update policy. */
+  /**
+   * Running tasks are replaced according to the service's update policy. This is the default. A job
+   * and a service that has completed are left alone, and their next tasks get the new version.
+   */
   RESTART,
   /** The file is replaced inside running tasks, which then receive SIGHUP. */
   SIGNAL,

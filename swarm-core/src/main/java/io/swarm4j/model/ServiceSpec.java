@@ -442,7 +442,7 @@ public record ServiceSpec(
 
   /**
    * {@return a copy of this spec whose tasks can read a secret from the file {@code
-   * /run/secrets/<secret>}} A new version of the secret does not affect running tasks.
+   * /run/secrets/<secret>}} A new version of the secret replaces the running tasks.
    *
    * @param secret the name of a secret, which must exist when the spec is submitted
    * @throws InvalidSpecException if the name is blank or is not a valid file name
@@ -454,7 +454,7 @@ public record ServiceSpec(
 
   /**
    * {@return a copy of this spec whose tasks can read a secret from the given file} All users of
-   * the task can read the file. A new version of the secret does not affect running tasks.
+   * the task can read the file. A new version of the secret replaces the running tasks.
    *
    * @param secret the name of a secret, which must exist when the spec is submitted
    * @param path an absolute path inside the task, or a path relative to {@code /run/secrets}. An
@@ -463,7 +463,7 @@ public record ServiceSpec(
    * @since 0.12.0
    */
   public ServiceSpec withSecret(String secret, String path) {
-    return withSecret(new SecretReference(secret, FileTarget.of(path), ChangePolicy.NONE));
+    return withSecret(new SecretReference(secret, FileTarget.of(path), ChangePolicy.RESTART));
   }
 
   /**
@@ -688,7 +688,7 @@ public record ServiceSpec(
 
   /**
    * Returns a copy of this spec whose tasks can read a config from the given file. All users of the
-   * task can read the file. A new version of the config does not affect running tasks.
+   * task can read the file. A new version of the config replaces the running tasks.
    *
    * @param config the name of a config, which must exist when the spec is submitted
    * @param path the path inside the task, such as {@code /etc/nginx/nginx.conf}. An earlier config
@@ -698,7 +698,7 @@ public record ServiceSpec(
    * @since 0.12.0
    */
   public ServiceSpec withConfig(String config, String path) {
-    return withConfig(new ConfigReference(config, FileTarget.of(path), ChangePolicy.NONE));
+    return withConfig(new ConfigReference(config, FileTarget.of(path), ChangePolicy.RESTART));
   }
 
   /**

@@ -7,9 +7,11 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.ChangePolicies;
 import io.swarm4j.model.internal.ImageNodes;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.RestartNotice;
@@ -125,7 +127,8 @@ final class JobServices {
 
   /**
    * Handles a change of the job's spec. A job that runs whenever its spec changes cancels its
-   * active runs and starts a new run. Other jobs let their active runs finish.
+   * active runs and starts a new run. Other jobs let their active runs finish. A change that
+   * concerns only the change policies of secrets and configs starts no run.
    */
   private static Service applySpecChange(Transaction tx, Service service) {
     JobStatus status = JobWrites.status(tx, service);
@@ -133,7 +136,9 @@ final class JobServices {
       return service;
     }
     Service noticed = tx.put(service.withJob(status.withSpecVersion(service.specVersion())));
-    if (!service.spec().effectiveJob().runsAtOnce()) {
+    ServiceSpec former = service.job() == null ? null : service.specAt(status.specVersion());
+    boolean onlyPolicies = former != null && ChangePolicies.differAlone(former, service.spec());
+    if (onlyPolicies || !service.spec().effectiveJob().runsAtOnce()) {
       return noticed;
     }
     for (JobRun old : status.active()) {

@@ -13,6 +13,7 @@ import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.internal.ChangePolicies;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.State;
 import io.swarm4j.store.VersionedNames;
@@ -27,7 +28,8 @@ import java.util.Objects;
  * placement differs, the task is kept on two conditions. Its node must satisfy the new placement,
  * and the new placement must not add a required affinity rule or topology limit. Changing the
  * replicas, labels or policies replaces no task, except for the labels that fence tasks. Nor does
- * setting a field explicitly to its default value, or changing whether the image is pulled.
+ * setting a field explicitly to its default value, changing whether the image is pulled, or
+ * changing a {@link ChangePolicy}.
  *
  * <p>A task of an earlier spec is also outdated if it has an old version of a secret or config
  * whose change policy is {@code RESTART}.
@@ -55,7 +57,7 @@ public final class OutdatedTasks {
     }
     TaskSpec oldTask = old.task();
     TaskSpec newTask = now.task();
-    if (hasOldPayload(state, newTask.container(), task)) {
+    if (hasOldPayload(state, oldTask.container(), newTask.container(), task)) {
       return true;
     }
     if (oldTask == newTask && old.endpoint() == now.endpoint()) {
@@ -92,9 +94,11 @@ public final class OutdatedTasks {
    * {@code RESTART}. This happens, for example, if the update that was to deliver the new version
    * has been rolled back.
    */
-  private static boolean hasOldPayload(State state, ContainerSpec spec, Task task) {
-    for (PayloadReference reference : spec.payloads()) {
-      if (reference.onChange() == ChangePolicy.RESTART) {
+  private static boolean hasOldPayload(
+      State state, ContainerSpec own, ContainerSpec current, Task task) {
+    for (PayloadReference reference : own.payloads()) {
+      if (task.state() != TaskState.COMPLETE
+          && ChangePolicies.effective(reference, current) == ChangePolicy.RESTART) {
         VersionedPayload latest = VersionedNames.payload(state.in(task.scope()), reference);
         if (latest != null && lacks(task, reference, latest)) {
           return true;
@@ -192,6 +196,10 @@ public final class OutdatedTasks {
   }
 
   private static boolean runsTheSame(ContainerSpec old, ContainerSpec now) {
+    return old.equals(now) || runsAlike(ChangePolicies.reset(old), ChangePolicies.reset(now));
+  }
+
+  private static boolean runsAlike(ContainerSpec old, ContainerSpec now) {
     Duration grace = now.effectiveStopGrace();
     return old.equals(now)
         || ((!Objects.equals(old.stopGracePeriod(), now.stopGracePeriod())

@@ -7,6 +7,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.ChangePolicies;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.ReleaseLabels;
 import io.swarm4j.model.internal.WorkerLabels;
@@ -205,7 +206,12 @@ final class ReleaseJobs {
       }
     }
     JobRun last = JobVariables.lastUnqueuedRun(status.runs());
-    return last != null && last.iteration() >= from && last.specVersion() == job.specVersion()
+    ServiceSpec ran = last == null ? null : job.specAt(last.specVersion());
+    return last != null
+            && ran != null
+            && last.iteration() >= from
+            && (last.specVersion() == job.specVersion()
+                || ChangePolicies.differAlone(ran, job.spec()))
         ? last
         : null;
   }

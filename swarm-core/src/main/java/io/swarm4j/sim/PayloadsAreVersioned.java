@@ -7,6 +7,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.orchestrator.PayloadChanges;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
@@ -64,11 +65,13 @@ final class PayloadsAreVersioned implements Invariant {
     for (Service service : commit.after().in(scope).services()) {
       Service before = commit.before().service(service.id());
       boolean restarts =
-          !service.spec().mode().isJob()
-              && !service.isRemoved()
+          PayloadChanges.mayRestart(commit.before(), service)
               && service.spec().task().container().payloads().stream()
                   .anyMatch(each -> each.onChange() == ChangePolicy.RESTART && each.follows(news));
-      if (restarts && before != null && before.specVersion() == service.specVersion()) {
+      if (restarts
+          && PayloadChanges.mayRestart(commit.after(), service)
+          && before != null
+          && before.specVersion() == service.specVersion()) {
         breach.accept(
             "service " + service.name() + " was not updated to restart its tasks with " + news);
       }

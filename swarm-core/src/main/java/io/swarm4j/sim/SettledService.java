@@ -18,6 +18,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.internal.ChangePolicies;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.orchestrator.OutdatedTasks;
@@ -227,7 +228,8 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     for (PayloadReference reference : state.specOf(task).task().container().payloads()) {
       VersionedPayload latest = VersionedNames.payload(state.in(service.scope()), reference);
       if (latest != null
-          && (reference.onChange() != ChangePolicy.NONE
+          && (ChangePolicies.effective(reference, service.spec().task().container())
+                  != ChangePolicy.NONE
               || task.generation() > latest.meta().version())
           && (container == null || !container.payloads().contains(latest.which()))) {
         report("has task " + task.id() + " without " + latest.which());

@@ -64,9 +64,11 @@ class SpecShortcutsTest {
             .container();
 
     assertThat(container.secrets())
-        .containsExactly(new SecretReference("new-key", FileTarget.of("key"), ChangePolicy.NONE));
+        .containsExactly(
+            new SecretReference("new-key", FileTarget.of("key"), ChangePolicy.RESTART));
     assertThat(container.configs())
-        .containsExactly(new ConfigReference("new", FileTarget.of("/etc/site"), ChangePolicy.NONE));
+        .containsExactly(
+            new ConfigReference("new", FileTarget.of("/etc/site"), ChangePolicy.RESTART));
   }
 
   @Test

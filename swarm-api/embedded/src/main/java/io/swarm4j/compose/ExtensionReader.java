@@ -70,7 +70,7 @@ final class ExtensionReader {
   private ExtensionReader() {}
 
   static ChangePolicy onChange(ComposeFields grant) {
-    return grant.map(ON_CHANGE, value -> value.oneOf(CHANGES), ChangePolicy.NONE);
+    return grant.map(ON_CHANGE, value -> value.oneOf(CHANGES), ChangePolicy.RESTART);
   }
 
   static @Nullable WhilePaused whilePaused(Value value) {

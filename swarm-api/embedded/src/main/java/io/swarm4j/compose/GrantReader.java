@@ -56,7 +56,8 @@ final class GrantReader {
               fields == null ? item : fields.at("source"),
               () -> hint(item, kind, source));
       FileTarget file = fields == null ? file(item, source) : file(fields, source);
-      ChangePolicy onChange = fields == null ? ChangePolicy.NONE : ExtensionReader.onChange(fields);
+      ChangePolicy onChange =
+          fields == null ? ChangePolicy.RESTART : ExtensionReader.onChange(fields);
       if (found != null && file != null) {
         R grant = item.build(() -> maker.make(found.name(), file, onChange));
         Placed.add(grants, grant, item);

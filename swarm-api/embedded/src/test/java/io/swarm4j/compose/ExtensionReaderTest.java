@@ -38,7 +38,7 @@ class ExtensionReaderTest {
 
     assertThat(stack.services().get(0).task().container().payloads())
         .extracting(reference -> reference.onChange())
-        .containsExactlyInAnyOrder(ChangePolicy.SIGNAL, ChangePolicy.HOT, ChangePolicy.NONE);
+        .containsExactlyInAnyOrder(ChangePolicy.SIGNAL, ChangePolicy.HOT, ChangePolicy.RESTART);
     assertThat(Yml.webFaults("secrets: [{source: a, x-on-change: reload}]"))
         .anyMatch(fault -> fault.contains("x-on-change: 'reload' is not known; write one of"));
   }

@@ -46,8 +46,8 @@ class PayloadTest {
             new SecretSpec("s_unused", LABEL, Payload.of("secret"), true));
     assertThat(stack.services().get(0).task().container().secrets())
         .containsExactly(
-            new SecretReference("s_root_pass", FileTarget.of("root_pass"), ChangePolicy.NONE),
-            new SecretReference("exact", FileTarget.of("other"), ChangePolicy.NONE));
+            new SecretReference("s_root_pass", FileTarget.of("root_pass"), ChangePolicy.RESTART),
+            new SecretReference("exact", FileTarget.of("other"), ChangePolicy.RESTART));
   }
 
   @Test
@@ -60,7 +60,8 @@ class PayloadTest {
 
     assertThat(stack.services().get(0).task().container().secrets())
         .containsExactly(
-            new SecretReference("a", new FileTarget("b", "103", "104", 0440), ChangePolicy.NONE));
+            new SecretReference(
+                "a", new FileTarget("b", "103", "104", 0440), ChangePolicy.RESTART));
     assertThat(stack.externalNames(ExternalReference.Kind.SECRET)).containsExactly("a");
   }
 

@@ -83,6 +83,7 @@ class StoriesTest {
     "operations, 1753, a roll-out that went on after a pause forgot what it had begun with",
     "operations, 4659, a crashing task that had waited for room forgot when it was to start",
     "operations, 5991, a new version of a secret did not reach the running tasks of a past release",
+    "operations, 33, the checker expected a new version although the policy had become none",
     "operations, 6761, a completed release might be rolled back for a node that came late",
     "moves, 3267, a rebalancing waited for ever for a task that was to stay after all",
     "update-leader-loss, 186, a new leader began with more slots than may be in work at a time",

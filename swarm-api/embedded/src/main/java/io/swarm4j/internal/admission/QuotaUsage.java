@@ -4,7 +4,6 @@ import static io.swarm4j.model.internal.QuotaAmounts.ofTask;
 import static io.swarm4j.model.internal.QuotaAmounts.product;
 import static io.swarm4j.model.internal.QuotaAmounts.sum;
 
-import io.swarm4j.model.ChangePolicy;
 import io.swarm4j.model.Config;
 import io.swarm4j.model.Hold;
 import io.swarm4j.model.JobPolicy;
@@ -251,11 +250,7 @@ final class QuotaUsage {
     if (policy.schedule() != null) {
       return Math.max(active, Math.max(1, policy.concurrentRuns()));
     }
-    boolean begins =
-        status == null
-            || status.specVersion() != job.specVersion()
-            || job.spec().task().container().payloads().stream()
-                .anyMatch(each -> each.onChange() == ChangePolicy.RESTART);
+    boolean begins = status == null || status.specVersion() != job.specVersion();
     return policy.runsAtOnce() && begins ? Math.max(active, 1) : active;
   }
 

@@ -6,6 +6,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskSpec;
+import io.swarm4j.model.internal.ChangePolicies;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -89,17 +90,17 @@ public record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
 
   /**
    * Returns whether {@code next} is the same spec as {@code abandoned}, apart from the number of
-   * replicas.
+   * replicas and the change policies.
    *
    * @param abandoned the spec of an earlier update that was aborted or rolled back
    */
   private static boolean repeatsAbandoned(
       ServiceSpec abandoned, ServiceSpec next, ServiceSpec asked) {
     ServiceSpec counted = next.withTask(next.task().withForceUpdate(asked.task().forceUpdate()));
-    return withCounterOf(abandoned, counted)
+    return ChangePolicies.reset(withCounterOf(abandoned, counted))
         .withMode(abandoned.mode())
         .withLeftOut(abandoned.leftOut())
-        .equals(abandoned);
+        .equals(ChangePolicies.reset(abandoned));
   }
 
   private static boolean wasScaledSince(Service service) {

@@ -11,7 +11,6 @@ import io.swarm4j.internal.admission.AdmissionRun;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.NetworkSurroundings;
 import io.swarm4j.internal.admission.SpecValidator;
-import io.swarm4j.model.ChangePolicy;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Config;
 import io.swarm4j.model.ConfigSpec;
@@ -22,7 +21,6 @@ import io.swarm4j.model.Meta;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpec;
-import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.PayloadVersion;
 import io.swarm4j.model.QuotaExceededException;
 import io.swarm4j.model.Secret;
@@ -72,8 +70,6 @@ final class StackDeployment {
   private boolean onlyQuotas = true;
 
   /** The new versions that this deployment has added to existing secrets and configs. */
-  private final List<PayloadVersion> newVersions = new ArrayList<>();
-
   StackDeployment(
       Transaction tx,
       Ids ids,
@@ -249,7 +245,7 @@ final class StackDeployment {
       created.add("secret " + spec.name());
     } else if (!present.spec().data().equals(spec.data())) {
       Meta meta = Meta.NEW.ownedBy(present.meta().owner());
-      newVersions.add(put(new Secret(ids.secret(), meta, spec, present.version() + 1)));
+      put(new Secret(ids.secret(), meta, spec, present.version() + 1));
       updated.add("secret " + spec.name());
     } else if (!AdmissionRun.wouldBecome(present.spec().withLabels(spec.labels()), present)) {
       put(present.withSpec(present.spec().withLabels(spec.labels())));
@@ -266,7 +262,7 @@ final class StackDeployment {
       created.add("config " + spec.name());
     } else if (!present.spec().data().equals(spec.data())) {
       Meta meta = Meta.NEW.ownedBy(present.meta().owner());
-      newVersions.add(put(new Config(ids.config(), meta, spec, present.version() + 1)));
+      put(new Config(ids.config(), meta, spec, present.version() + 1));
       updated.add("config " + spec.name());
     } else if (!AdmissionRun.wouldBecome(present.spec().withLabels(spec.labels()), present)) {
       put(present.withSpec(present.spec().withLabels(spec.labels())));
@@ -310,28 +306,6 @@ final class StackDeployment {
     boolean same = present.spec().equals(spec);
     FailedStarts.resume(tx, same ? present : ServiceWrites.update(tx, present, spec));
     (same ? unchanged : updated).add("service " + spec.name());
-    if (present.spec().task().equals(spec.task())) {
-      warnOfStaleVersions(spec);
-    }
-  }
-
-  /**
-   * Warns about each secret or config of the service for which this deployment creates a version
-   * that the running tasks will not receive. Running tasks keep the old version unless the service
-   * sets {@code x-on-change} for that secret or config.
-   */
-  private void warnOfStaleVersions(ServiceSpec spec) {
-    for (PayloadReference reference : spec.task().container().payloads()) {
-      if (reference.onChange() == ChangePolicy.NONE
-          && newVersions.stream().anyMatch(reference::follows)) {
-        warnings.add(
-            spec.name()
-                + ": running tasks keep the former version of "
-                + (reference.isSecret() ? "secret " : "config ")
-                + reference.target()
-                + "; set x-on-change to restart, signal or hot so that they receive new versions");
-      }
-    }
   }
 
   /**

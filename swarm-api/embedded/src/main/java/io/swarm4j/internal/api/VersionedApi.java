@@ -13,6 +13,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.orchestrator.PayloadChanges;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -144,7 +145,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   }
 
   public Rotation rotate(S spec, Duration timeout) {
-    return host.waiting().join(rotateAsync(spec, timeout), timeout.plusSeconds(5));
+    return host.waiting().joinTimed(rotateAsync(spec, timeout), timeout);
   }
 
   public CompletionStage<Rotation> rotateAsync(S spec, Duration timeout) {
@@ -173,7 +174,8 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
         repinned(task.container(), news, reference -> Rotations.pins(tx, reference, news));
     if (!container.equals(task.container())) {
       ServiceWrites.renew(tx, service, service.spec().withTask(task.withContainer(container)));
-    } else if (Rotations.needsRestart(tx, container, news)) {
+    } else if (PayloadChanges.mayRestart(tx, service)
+        && Rotations.needsRestart(tx, container, news)) {
       ServiceWrites.renew(tx, service, service.spec());
     }
   }

@@ -60,7 +60,7 @@ record References(State state, @Nullable ServiceSpec present) {
         }
       }
     }
-    return new SecretReference(read.object(), read.file(), ChangePolicy.NONE);
+    return new SecretReference(read.object(), read.file(), ChangePolicy.RESTART);
   }
 
   List<ConfigReference> configs(Fields fields) {
@@ -81,7 +81,7 @@ record References(State state, @Nullable ServiceSpec present) {
         }
       }
     }
-    return new ConfigReference(read.object(), read.file(), ChangePolicy.NONE);
+    return new ConfigReference(read.object(), read.file(), ChangePolicy.RESTART);
   }
 
   private static Reference reference(Fields fields, String kind) {
