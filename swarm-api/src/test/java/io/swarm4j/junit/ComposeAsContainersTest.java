@@ -86,7 +86,8 @@ class ComposeAsContainersTest {
       assertThat(page).hasContent("built");
     }
     assertThat(in("store", "cd /app; find . -type f | sort").lines())
-        .containsExactly("./Dockerfile", "./left-out/kept", "./www/index.html", "./www/page");
+        .containsExactly(
+            "./.dockerignore", "./Dockerfile", "./left-out/kept", "./www/index.html", "./www/page");
   }
 
   @Test

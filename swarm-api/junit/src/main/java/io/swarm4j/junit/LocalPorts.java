@@ -5,6 +5,7 @@ import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.ComposeProject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -63,11 +64,14 @@ final class LocalPorts implements AutoCloseable {
 
   private ServiceSpec publish(ServiceSpec service, List<ServicePort> needed) {
     List<PortSpec> ports = new ArrayList<>(service.endpoint().ports());
+    // A container on the host's network loses the ports of its file, and keeps those of the test.
+    boolean onHost = "host".equals(service.task().container().effectiveEngine().networkMode());
     for (ServicePort port : needed) {
-      if (ports.stream().noneMatch(port::isTargetOf)) {
+      if (onHost || ports.stream().noneMatch(port::isTargetOf)) {
         ports.add(
+            onHost ? 0 : ports.size(),
             new PortSpec(
-                "",
+                ComposeProject.TEST_PORT + port.port(),
                 PortSpec.Protocol.TCP,
                 port.port(),
                 0,

@@ -69,6 +69,11 @@ public final class ComposeProject {
 
   private static final int KILLED = 137;
 
+  /**
+   * The prefix of the name of a port that a test publishes for itself, in addition to the file's.
+   */
+  public static final String TEST_PORT = "swarm4j-test-";
+
   private ComposeProject() {}
 
   /** Returns whether the service runs with Docker Compose semantics. */

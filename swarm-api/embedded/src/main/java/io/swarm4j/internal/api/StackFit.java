@@ -8,6 +8,7 @@ import io.swarm4j.internal.Host;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.EngineOptions;
 import io.swarm4j.model.NetworkAttachmentSpec;
+import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.ComposeProject;
@@ -228,8 +229,12 @@ final class StackFit {
     boolean isTest = hasOneEngine && !host.options().usesDocker();
     ServiceSpec result = spec;
     if (mode.equals("host") || (mode.equals("none") && !isTest)) {
-      // Compose ignores these ports too. Publishing one would take the container's own port.
-      result = result.withEndpoint(new EndpointSpec(spec.endpoint().mode(), List.of()));
+      // Compose ignores the file's ports too. Publishing one would take the container's own port.
+      List<PortSpec> kept =
+          spec.endpoint().ports().stream()
+              .filter(port -> isTest && port.name().startsWith(ComposeProject.TEST_PORT))
+              .toList();
+      result = result.withEndpoint(new EndpointSpec(spec.endpoint().mode(), kept));
     }
     // The container of a test stays on the swarm's networks, through which the test reaches it.
     return isTest || !mode.matches("host|none|bridge")
