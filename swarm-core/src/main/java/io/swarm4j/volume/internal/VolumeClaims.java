@@ -392,7 +392,7 @@ public final class VolumeClaims {
     }
   }
 
-  /** Passes the records of a removed node to a node that shares its volumes, if there is one. */
+  /** Passes the volume records of a removed node to another node that shares those volumes. */
   public static void nodeRemoved(Transaction tx, Node node) {
     for (Volume copy : on(tx, node.id())) {
       ServiceSpec spec =

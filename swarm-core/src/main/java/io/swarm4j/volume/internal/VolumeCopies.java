@@ -79,7 +79,7 @@ public final class VolumeCopies {
         });
   }
 
-  /** Records the current policy of a service in its records, where it outlasts the service. */
+  /** Copies a service's data policy into its volume records, which outlast the service. */
   public static void followPolicy(Transaction tx, Service service) {
     for (Volume copy : VolumeIndex.claimedBy(tx, service.scope(), service.name())) {
       use(
@@ -90,7 +90,7 @@ public final class VolumeCopies {
     }
   }
 
-  /** Records that a volume exists, so that its node must never create it again. */
+  /** Marks a volume as created. Its node must then never create an empty replacement. */
   static void setCreated(Transaction tx, Volume copy) {
     // A name with the placeholder for a secret or a config cannot be looked up.
     if (!copy.name().contains("{{")) {
@@ -102,7 +102,7 @@ public final class VolumeCopies {
     }
   }
 
-  /** Stores what a node has found in its list of volumes. */
+  /** Updates the volume records of a node from the node's report of its volumes. */
   public static void report(Transaction tx, NodeId node, VolumeReport report) {
     report.answers().forEach(answer -> VolumeProbes.answer(tx, node, answer));
     for (VolumeReport.Sighting sighting : report.sightings()) {

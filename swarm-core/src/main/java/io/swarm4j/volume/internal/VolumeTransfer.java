@@ -52,7 +52,7 @@ public record VolumeTransfer(
      * The node replaces the volume with the staged files. This step is repeated until it succeeds.
      */
     INSTALLING,
-    /** The transfer has failed, and the node has yet to delete what it has created. */
+    /** The transfer has failed, and the node has yet to delete the incomplete copy. */
     UNDOING,
     /** The record only keeps the outcome for the caller. */
     ENDED

@@ -111,7 +111,7 @@ public final class VolumeTransfers {
         transfer.describe(state), failure == null ? "the task starts afterwards" : failure.text());
   }
 
-  /** Returns the unended tasks that mount a transfer's volumes and have one of its nodes. */
+  /** Returns the live tasks on a transfer's nodes that mount the transferred volumes. */
   public static List<Task> tasks(State state, VolumeTransfer transfer) {
     return transfer.holders().stream()
         .flatMap(node -> state.tasksOn(node).stream())
