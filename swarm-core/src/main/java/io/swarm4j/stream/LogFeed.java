@@ -54,6 +54,7 @@ final class LogFeed {
   private int sameAsLast;
   private int disconnects;
   private int skip;
+  private boolean hasUnreportedLoss;
 
   /**
    * Creates a feed for the log of one task, and registers it as an input of {@code merge}. The feed
@@ -123,10 +124,11 @@ final class LogFeed {
    * Adds a batch of one task's log lines to the merged log of all tasks. After a reconnect, the
    * node sends some lines again, and these duplicates are skipped.
    *
-   * @return whether lines were lost before this batch. A loss is detected if the node did not
-   *     resend the last line that was received before the reconnect
+   * @param onLoss receives the time of the first new line if lines were lost before it. Besides a
+   *     {@linkplain #lost reported} loss, that is so if the node did not resend the last line that
+   *     was received before the reconnect
    */
-  boolean lines(List<LogLine> lines, Instant now) {
+  void lines(List<LogLine> lines, Instant now, Consumer<Instant> onLoss) {
     messages++;
     disconnects = 0;
     lines.forEach(line -> heapBytes.addAndGet(heapOf(line)));
@@ -136,14 +138,32 @@ final class LogFeed {
       from++;
       taken(lines.get(from - 1));
     }
-    boolean lost = skip > 0 && from < lines.size();
-    skip = lost ? 0 : skip;
+    if (from < lines.size() && (takeLoss() || skip > 0)) {
+      skip = 0;
+      onLoss.accept(lines.get(from).at());
+    }
     for (LogLine line : lines.subList(from, lines.size())) {
       sameAsLast = line.at().equals(lastAt) ? sameAsLast + 1 : 1;
       lastAt = line.at();
     }
     input.add(lines.subList(from, lines.size()), now);
+  }
+
+  /** Records that the node has reported missing lines after the last line that it sent. */
+  void lost() {
+    hasUnreportedLoss = true;
+  }
+
+  /** Returns whether a loss must still be reported, and leaves that to the caller. */
+  boolean takeLoss() {
+    boolean lost = hasUnreportedLoss;
+    hasUnreportedLoss = false;
     return lost;
+  }
+
+  /** Returns the time of the last line that was received, or null if there was none. */
+  @Nullable Instant lastAt() {
+    return lastAt;
   }
 
   /** Records that the node has sent all lines that existed when the stream was opened. */

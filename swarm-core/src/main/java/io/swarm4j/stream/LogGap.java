@@ -2,6 +2,7 @@ package io.swarm4j.stream;
 
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskId;
+import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,9 +17,26 @@ import org.jspecify.annotations.Nullable;
  * @param hostname the host name of the task's node, or an empty string if the task has no node
  * @param cause the reason why the output is missing
  * @param text a human-readable description of the cause
+ * @param after the time of the task's last line before the missing output, or null if output may be
+ *     missing from the beginning
+ * @param before the time of the task's first line after the missing output, or null if no such line
+ *     was known when the gap was reported
  */
 public record LogGap(
-    TaskId task, String name, @Nullable NodeId node, String hostname, Cause cause, String text) {
+    TaskId task,
+    String name,
+    @Nullable NodeId node,
+    String hostname,
+    Cause cause,
+    String text,
+    @Nullable Instant after,
+    @Nullable Instant before) {
+
+  /** Creates a gap that may cover all output of the task. */
+  public LogGap(
+      TaskId task, String name, @Nullable NodeId node, String hostname, Cause cause, String text) {
+    this(task, name, node, hostname, cause, text, null, null);
+  }
 
   /** The reason why the output of a task is missing. */
   public enum Cause {

@@ -260,7 +260,8 @@ final class LogReading implements LogSubscription, HeapUse {
             gap(
                 feed,
                 LogGap.Cause.NODE_UNREACHABLE,
-                "the node did not answer within " + TIMEOUT.toSeconds() + " s");
+                "the node did not answer within " + TIMEOUT.toSeconds() + " s",
+                null);
           }
           pump();
         });
@@ -271,9 +272,11 @@ final class LogReading implements LogSubscription, HeapUse {
       return;
     }
     if (part instanceof FromTask.Lines lines) {
-      if (feed.lines(lines.lines(), loop.now()) || lines.afterLoss()) {
-        gap(feed, LogGap.Cause.NOTHING_THERE, LOSS);
+      if (lines.afterLoss()) {
+        feed.lost();
+        reportLossLater(feed);
       }
+      feed.lines(lines.lines(), loop.now(), next -> reportLoss(feed, next));
     } else if (part instanceof FromTask.CaughtUp) {
       if (query.follow()) {
         feed.caughtUp();
@@ -282,6 +285,32 @@ final class LogReading implements LogSubscription, HeapUse {
       ended(feed, end.outcome());
     }
     pumpSoon();
+  }
+
+  /** Reports a loss without its end if no line follows it, although the receiver wants lines. */
+  private void reportLossLater(LogFeed feed) {
+    loop.schedule(
+        MIN_RETRY_DELAY,
+        () -> {
+          if (!closed && demand == 0) {
+            reportLossLater(feed);
+          } else if (!closed && feed.takeLoss()) {
+            reportLoss(feed, null);
+          }
+        });
+  }
+
+  private void reportLoss(LogFeed feed, @Nullable Instant before) {
+    Instant after = feed.lastAt();
+    String period =
+        (after == null ? "" : " after " + after)
+            + (after == null || before == null ? "" : " and")
+            + (before == null ? "" : " before " + before);
+    gap(
+        feed,
+        LogGap.Cause.NOTHING_THERE,
+        LOSS + (period.isEmpty() ? "" : "; they were written" + period),
+        before);
   }
 
   /**
@@ -322,7 +351,7 @@ final class LogReading implements LogSubscription, HeapUse {
         return;
       }
     }
-    gap(feed, cause, failed.text());
+    gap(feed, cause, failed.text(), null);
   }
 
   /**
@@ -344,9 +373,18 @@ final class LogReading implements LogSubscription, HeapUse {
     return task != null && !task.state().isTerminal();
   }
 
-  private void gap(LogFeed feed, LogGap.Cause cause, String text) {
+  private void gap(LogFeed feed, LogGap.Cause cause, String text, @Nullable Instant before) {
     LogEntry.Origin from = feed.origin;
-    gap(new LogGap(from.task(), from.name(), from.node(), from.hostname(), cause, text));
+    gap(
+        new LogGap(
+            from.task(),
+            from.name(),
+            from.node(),
+            from.hostname(),
+            cause,
+            text,
+            feed.lastAt(),
+            before));
   }
 
   private void gap(LogGap gap) {
@@ -375,6 +413,7 @@ final class LogReading implements LogSubscription, HeapUse {
       return;
     }
     if (merge.isEmpty() && isComplete()) {
+      feeds.values().stream().filter(LogFeed::takeLoss).forEach(feed -> reportLoss(feed, null));
       closed = true;
       close(watch);
       receiver.end(List.copyOf(gaps));

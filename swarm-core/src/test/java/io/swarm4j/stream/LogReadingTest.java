@@ -2,6 +2,7 @@ package io.swarm4j.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.swarm4j.agent.LogLine;
 import io.swarm4j.agent.LogSink;
@@ -35,6 +36,7 @@ import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -240,20 +242,43 @@ class LogReadingTest implements NodeStreams, LogReceiver {
     write(task, "nine");
 
     assertThat(lines).containsExactly("web.1 one", "web.1 nine");
-    assertThat(gaps).extracting(LogGap::text).containsExactly("gone", LogReading.LOSS);
+    assertThat(gaps)
+        .extracting(LogGap::text)
+        .satisfiesExactly(
+            text -> assertThat(text).isEqualTo("gone"),
+            text -> assertThat(text).startsWith(LogReading.LOSS));
   }
 
   @Test
-  void linesThatWereNotKeptForASlowReaderAreAGap() {
+  void linesThatWereNotKeptForASlowReaderAreAGapBetweenTwoTimes() {
     TaskId task = task(1);
     read(LogQuery.FOLLOW);
     say(task, new FromTask.CaughtUp());
+    Instant first = time.now();
+    say(
+        task,
+        new FromTask.Lines(List.of(new LogLine(first, LogSink.Stream.STDOUT, new byte[0])), false));
+    say(task, new FromTask.Lines(List.of(), true));
+    Instant next = first.plusNanos(5);
+    say(
+        task,
+        new FromTask.Lines(List.of(new LogLine(next, LogSink.Stream.STDOUT, new byte[0])), false));
+    time.advance(Duration.ofSeconds(1));
+
+    assertThat(lines).hasSize(2);
+    assertThat(gaps).extracting(LogGap::after, LogGap::before).containsExactly(tuple(first, next));
+    assertThat(gaps.getFirst().text()).contains("after " + first + " and before " + next);
+  }
+
+  @Test
+  void aLossThatNoLineFollowsIsAGapWithoutAnEnd() {
+    TaskId task = task(1);
+    read(LogQuery.FOLLOW);
     write(task, "one");
     say(task, new FromTask.Lines(List.of(), true));
-    write(task, "nine");
+    time.advance(Duration.ofSeconds(1));
 
-    assertThat(lines).containsExactly("web.1 one", "web.1 nine");
-    assertThat(gaps).extracting(LogGap::text).containsExactly(LogReading.LOSS);
+    assertThat(gaps).singleElement().matches(gap -> gap.after() != null && gap.before() == null);
   }
 
   @Test

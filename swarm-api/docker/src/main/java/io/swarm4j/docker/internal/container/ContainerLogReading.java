@@ -1,6 +1,7 @@
 package io.swarm4j.docker.internal.container;
 
 import com.github.dockerjava.api.command.LogContainerCmd;
+import com.github.dockerjava.api.exception.NotFoundException;
 import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.LogSink;
 import io.swarm4j.docker.internal.client.EngineFailures;
@@ -24,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  * then continues after the last line that it has seen. It also reconnects and continues in that way
  * if the engine ends the stream while the container is still running. Any other stream that breaks
  * is reported as a failure, without its incomplete line.
+ *
+ * <p>A followed stream {@linkplain RotationRisk may skip rotated files}, whereas a request without
+ * {@code follow} returns all that the engine has. So at a suspect line, and at the end of the log,
+ * this class catches up with such a request. Each reopened stream must begin with a line that was
+ * read before. Otherwise the engine has discarded lines, which is reported as a loss.
  */
 public final class ContainerLogReading implements AutoCloseable {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
@@ -35,6 +41,21 @@ public final class ContainerLogReading implements AutoCloseable {
    * pause.
    */
   private static final Duration SILENCE = Duration.ofMillis(200);
+
+  /**
+   * A reopened stream first asks for this many lines, which spares the engine a scan of its file.
+   */
+  private static final int RECENT_LINES = 200;
+
+  private enum Mode {
+    /** Reads the existing lines for a reader that does not follow. */
+    ONCE,
+    FOLLOW,
+    /** Reads the existing lines, and then follows again. */
+    CATCH_UP,
+    /** Reads the existing lines of a followed container that has ended. */
+    FINISH
+  }
 
   private final ContainerTools tools;
   private final Source source;
@@ -49,6 +70,13 @@ public final class ContainerLogReading implements AutoCloseable {
 
   private LogPosition position = new LogPosition();
   private boolean tailRead;
+  private @Nullable RotationRisk risk;
+
+  /**
+   * The timestamp of the last suspect line, which every stream opened since has found in a file.
+   */
+  private Instant checkedUntil = Instant.MIN;
+
   private final Backoff backoff = Backoff.doubling(FIRST_PAUSE, MAX_PAUSE);
 
   /** Whether a line has arrived since the last reconnect, which resets the backoff. */
@@ -88,30 +116,51 @@ public final class ContainerLogReading implements AutoCloseable {
   /** Starts reading the log. Lines are delivered on threads that may block. */
   void start() {
     position = new LogPosition();
+    All all = new All(options.follow() ? Mode.FOLLOW : Mode.ONCE, false);
     if (appliesTailLocally && !tailRead) {
       run(command(false).withTailAll(), new LastLines());
     } else if (appliesTailLocally || options.tail() < 0) {
-      run(command(options.follow()).withTailAll(), new All());
+      run(command(options.follow()).withTailAll(), all);
     } else {
       if (options.tail() == 0) {
         position.startAt(tools.loop().now());
       }
-      run(command(options.follow()).withTail(options.tail()), new All());
+      run(command(options.follow()).withTail(options.tail()), all);
     }
   }
 
-  /** Reopens the log stream and continues after the last line that was read. */
   private void resume() {
+    resume(Mode.FOLLOW, position.latest().isPresent());
+  }
+
+  /**
+   * Reopens the log stream and continues after the last line that was read.
+   *
+   * @param recent whether to ask only for the most recent lines
+   */
+  private void resume(Mode mode, boolean recent) {
     Optional<Instant> from = appliesTailLocally && !tailRead ? Optional.empty() : position.rewind();
     if (from.isEmpty()) {
       start();
       return;
     }
-    LogContainerCmd command = command(true).withTailAll();
+    LogContainerCmd command = command(mode == Mode.FOLLOW);
     if (options.since() == null || from.get().isAfter(options.since())) {
       command.withSince((int) from.get().getEpochSecond());
     }
-    run(command, new All());
+    run(recent ? command.withTail(RECENT_LINES) : command.withTailAll(), new All(mode, recent));
+  }
+
+  private RotationRisk risk() {
+    if (risk == null) {
+      try {
+        risk =
+            RotationRisk.of(tools.onEngine().inspect(source.id()).getHostConfig().getLogConfig());
+      } catch (NotFoundException _) {
+        risk = RotationRisk.of(null); // The open stream outlasts the container.
+      }
+    }
+    return risk;
   }
 
   private synchronized void resumeLater() {
@@ -126,10 +175,11 @@ public final class ContainerLogReading implements AutoCloseable {
     LogContainerCmd command =
         tools
             .engine()
-            .streams()
+            .calls()
             .logContainerCmd(source.id())
-            .withStdOut(options.stdout())
-            .withStdErr(options.stderr())
+            // A follower needs both streams to notice skipped lines.
+            .withStdOut(options.stdout() || options.follow())
+            .withStdErr(options.stderr() || options.follow())
             .withTimestamps(true)
             .withFollowStream(follow);
     if (options.since() != null) {
@@ -168,6 +218,7 @@ public final class ContainerLogReading implements AutoCloseable {
 
   private boolean isWanted(Line line) {
     return !isClosed()
+        && (line.stream() == LogSink.Stream.STDOUT ? options.stdout() : options.stderr())
         && line.at().isBefore(source.until())
         && (options.since() == null || !line.at().isBefore(options.since()));
   }
@@ -214,15 +265,22 @@ public final class ContainerLogReading implements AutoCloseable {
    * reconnect.
    */
   private final class All extends LogFrames {
+    private final Mode mode;
+    private final boolean recent;
     private Timer silence = Timer.NONE;
+    private boolean begun;
+    private long waitingSince;
+    private volatile boolean replaced;
 
-    All() {
+    All(Mode mode, boolean recent) {
       super(tools.engine().isPodman());
+      this.mode = mode;
+      this.recent = recent;
     }
 
     @Override
     void mayBeAtLineEnd() {
-      if (options.follow()) {
+      if (mode == Mode.FOLLOW) {
         silence.cancel();
         silence = tools.loop().schedule(SILENCE, () -> tools.work().execute(this::endLines));
       }
@@ -230,18 +288,68 @@ public final class ContainerLogReading implements AutoCloseable {
 
     @Override
     void line(Line line) {
-      if (isWanted(line) && position.pass(line.stream(), line.at())) {
-        progressed = true;
-        deliver(line);
+      if (replaced || isClosed()) {
+        return;
       }
+      if (!begun) {
+        begun = true;
+        boolean continues = position.continuesAt(line.at());
+        if (recent && (!continues || position.isAmbiguous(line.at()))) {
+          replaceBy(mode, false);
+          return;
+        } else if (!continues && position.latest().orElseThrow().isBefore(source.until())) {
+          sink.lost();
+        }
+      } else if (mode == Mode.FOLLOW && isSuspect(line)) {
+        checkedUntil = line.at();
+        replaceBy(Mode.CATCH_UP, true);
+        return;
+      }
+      if (position.pass(line.stream(), line.at())) {
+        progressed = true;
+        if (isWanted(line)) {
+          deliver(line);
+        }
+      }
+      waitingSince = tools.loop().nanoTime();
+    }
+
+    private boolean isSuspect(Line line) {
+      Duration waited = Duration.ofNanos(tools.loop().nanoTime() - waitingSince);
+      Instant latest = position.latest().orElse(Instant.MAX);
+      return line.at().isAfter(checkedUntil)
+          && line.at().isAfter(latest)
+          && risk().isSuspect(Duration.between(latest, line.at()), waited);
+    }
+
+    private void replaceBy(Mode nextMode, boolean onlyRecent) {
+      replaced = true;
+      close();
+      resume(nextMode, onlyRecent);
     }
 
     @Override
     public void ended(@Nullable Throwable cause) {
-      if (options.follow() && !isClosed()) {
-        after(cause, this::finish);
-      } else if (cause != null) {
+      if (replaced || isClosed()) {
+        return;
+      }
+      if (mode == Mode.ONCE && cause != null) {
         fail(cause);
+      } else if (mode == Mode.FINISH && cause != null && !EngineFailures.isOutage(cause)) {
+        finish(); // The container was removed after its followed stream had ended.
+      } else if (mode == Mode.FOLLOW || cause != null) {
+        after(cause, this::readRest);
+      } else if (mode == Mode.CATCH_UP) {
+        resume();
+      } else {
+        finish();
+      }
+    }
+
+    private void readRest() {
+      finishLines();
+      if (!replaced && position.latest().isPresent() && !tools.isClosed()) {
+        replaceBy(Mode.FINISH, true);
       } else {
         finish();
       }
@@ -249,7 +357,7 @@ public final class ContainerLogReading implements AutoCloseable {
 
     private void finish() {
       finishLines();
-      if (!isClosed()) {
+      if (!replaced && !isClosed()) {
         sink.end();
       }
     }
@@ -268,7 +376,7 @@ public final class ContainerLogReading implements AutoCloseable {
 
     @Override
     void line(Line line) {
-      if (isWanted(line) && position.pass(line.stream(), line.at())) {
+      if (position.pass(line.stream(), line.at()) && isWanted(line)) {
         last.add(line);
         if (last.size() > options.tail()) {
           last.remove();

@@ -76,11 +76,25 @@ final class LogPosition {
   Optional<Instant> rewind() {
     beforeFirst = true;
     marks.values().forEach(Mark::rewind);
-    return marks.values().stream()
-        .map(mark -> mark.at)
-        .max(Comparator.naturalOrder())
-        .map(last -> last.minus(DISORDER))
-        .or(() -> Optional.ofNullable(first));
+    return latest().map(last -> last.minus(DISORDER)).or(() -> Optional.ofNullable(first));
+  }
+
+  /** Returns the latest timestamp that was read. */
+  Optional<Instant> latest() {
+    return marks.values().stream().map(mark -> mark.at).max(Comparator.naturalOrder());
+  }
+
+  /**
+   * Checks whether a reopened log whose first line has the given timestamp includes every line that
+   * has not been read yet.
+   */
+  boolean continuesAt(Instant at) {
+    return latest().filter(at::isAfter).isEmpty();
+  }
+
+  /** Checks whether several lines that were read have the given timestamp. */
+  boolean isAmbiguous(Instant at) {
+    return marks.values().stream().anyMatch(mark -> mark.at.equals(at) && mark.lines > 1);
   }
 
   /**
