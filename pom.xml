@@ -66,6 +66,8 @@
     <conscrypt.version>2.5.2</conscrypt.version>
     <db-scheduler.version>16.12.0</db-scheduler.version>
     <docker-java.version>3.7.1</docker-java.version>
+    <httpcore.version>5.4.4</httpcore.version>
+    <jna.version>5.19.1</jna.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <postgresql.version>42.7.15</postgresql.version>
     <spring-boot.version>3.5.16</spring-boot.version>
@@ -429,6 +431,16 @@
             <artifactId>slf4j-api</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>${httpcore.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>

@@ -6,8 +6,8 @@ module io.swarm4j.docker {
   requires com.github.dockerjava.api;
   requires com.github.dockerjava.core;
   requires com.github.dockerjava.transport;
-  requires com.github.dockerjava.transport.zerodep;
   requires org.apache.commons.compress; // docker-java needs it, but has no module descriptor.
+  requires org.apache.httpcomponents.core5.httpcore5;
   requires org.slf4j;
 
   exports io.swarm4j.docker;

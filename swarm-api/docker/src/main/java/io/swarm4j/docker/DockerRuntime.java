@@ -729,9 +729,9 @@ public final class DockerRuntime implements Runtime {
     /**
      * Sets the timeout for a response from the engine. The default is 60 seconds.
      *
-     * <p>On a Unix socket, the first request has this timeout, but most later requests wait for as
-     * long as the engine takes. The {@linkplain #signsOfLife pings} then detect an engine that
-     * hangs.
+     * <p>The timeout covers the whole response. Requests that create, start, stop or remove
+     * something get four times as long, and so does each pause in a transfer of files or logs.
+     * Streams such as events and followed logs may stay silent for ever after their headers.
      *
      * <p>The timeouts for image pulls are derived from this value. A pull fails if the registry is
      * silent for half of this time before it lists the image's layers, or for twice this time

@@ -80,12 +80,12 @@ class QuietContainerTest {
     };
   }
 
-  /** Waits on a reused connection without a runtime, whose retries would hide a timeout. */
+  /** Waits without a runtime, whose retries would hide a timeout. */
   private static Executable beginWait(EngineConnection engine) {
     String id = engine.create("swarm4j/base").withEntrypoint(QUIET).exec().getId();
     engine.calls().startContainerCmd(id).exec();
-    engine.streams().inspectContainerCmd(id).exec();
-    var exit = engine.streams().waitContainerCmd(id).start();
+    engine.calls().inspectContainerCmd(id).exec();
+    var exit = engine.calls().waitContainerCmd(id).start();
     return () -> {
       try {
         assertThat(exit.awaitStatusCode()).isEqualTo(7);

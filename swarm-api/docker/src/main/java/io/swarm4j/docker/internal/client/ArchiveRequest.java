@@ -1,6 +1,5 @@
 package io.swarm4j.docker.internal.client;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.dockerjava.api.exception.DockerException;
@@ -12,44 +11,43 @@ import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One request that streams files from or to a container. The request has a connection of its own,
- * because docker-java can neither interrupt a transfer nor report an error that the engine sends
- * before the end of an upload.
+ * One request that streams files from or to a container. It does not use docker-java, which can
+ * neither take an upload that is written to it nor cancel a request before its response.
  *
- * <p>The methods block without a timeout, and an interrupt closes the connection. Only {@link
- * #close} is thread-safe. A path that does not exist causes a {@link NoSuchFileException}.
+ * <p>The methods block, and an interrupt closes the connection. Only {@link #close} is thread-safe.
+ * A path that does not exist causes a {@link NoSuchFileException}.
  */
 public final class ArchiveRequest implements Closeable {
   private static final int BUFFER = 256 * 1024;
   private static final int MAX_TEXT = 16 * 1024;
 
-  private final RawConnection connection;
-  private final InputStream in;
+  private final EngineConnection engine;
   private final String target;
   private final String path;
-  private int status;
+  private @Nullable EngineExchange exchange;
+  private boolean closed;
 
-  /** Connects to the engine, for a request about a path in a container. */
-  public ArchiveRequest(EngineConnection engine, String container, String path) throws IOException {
+  /** Prepares a request about a path in a container. */
+  public ArchiveRequest(EngineConnection engine, String container, String path) {
+    this.engine = engine;
     this.target = "/" + engine.version() + EngineConnection.archivePath(container, path);
     this.path = path;
-    this.connection = RawConnection.open(engine.address());
-    this.in = new BufferedInputStream(connection.in());
   }
 
   /** Requests the files at the path. */
   public TarReader download() throws IOException {
-    // HTTP/1.0 spares the decoding of chunks. The reader detects a truncated archive by itself.
-    send("GET " + target + " HTTP/1.0\r\nHost: docker\r\n\r\n");
-    requireSuccess(readStatus());
-    return new TarReader(in);
+    EngineExchange download = own(engine.connect("GET", target));
+    download.send(Map.of(), new byte[0]);
+    requireSuccess(download);
+    return new TarReader(new BufferedInputStream(download.getBody(), BUFFER));
   }
 
   /**
@@ -57,96 +55,61 @@ public final class ArchiveRequest implements Closeable {
    * never replace a folder.
    */
   public Upload upload() throws IOException {
-    send(
-        "PUT "
-            + target
-            + "&copyUIDGID=false&noOverwriteDirNonDir=true HTTP/1.1\r\nHost: docker\r\n"
-            + "Content-Type: application/x-tar\r\nTransfer-Encoding: chunked\r\n"
-            + "Connection: close\r\n\r\n");
-    return new Upload();
+    return new Upload(
+        own(engine.connect("PUT", target + "&copyUIDGID=false&noOverwriteDirNonDir=true")));
+  }
+
+  private synchronized EngineExchange own(EngineExchange opened) {
+    exchange = opened;
+    if (closed) {
+      opened.close();
+    }
+    return opened;
   }
 
   /** Takes the files of an upload. */
   public final class Upload implements Archive.Sink {
-    private final Chunks chunks = new Chunks();
-    private final TarWriter tar = new TarWriter(new BufferedOutputStream(chunks, BUFFER));
+    private final EngineExchange upload;
+    private final OutputStream body;
+    private final TarWriter tar;
 
-    private Upload() {}
+    private Upload(EngineExchange upload) throws IOException {
+      this.upload = upload;
+      this.body =
+          new BufferedOutputStream(
+              upload.sendChunked(Map.of("Content-Type", "application/x-tar")), BUFFER);
+      this.tar = new TarWriter(body);
+    }
 
     @Override
     public void add(TarEntry entry, InputStream content) throws IOException {
-      tar.add(entry, content);
+      try {
+        tar.add(entry, content);
+      } catch (EngineExchange.EarlyResponse refused) {
+        requireSuccess(upload);
+        throw refused;
+      }
     }
 
     /** Ends the upload, and waits until the engine has unpacked all files. */
     public void finish() throws IOException {
-      tar.finish();
-      chunks.writeChunk(new byte[0], 0, 0);
-      requireSuccess(readStatus());
-    }
-  }
-
-  /** Writes a body in HTTP's chunked encoding. */
-  private final class Chunks extends OutputStream {
-    @Override
-    public void write(int value) throws IOException {
-      write(new byte[] {(byte) value}, 0, 1);
-    }
-
-    @Override
-    public void write(byte[] bytes, int offset, int length) throws IOException {
-      if (length > 0) {
-        writeChunk(bytes, offset, length);
-      }
-    }
-
-    void writeChunk(byte[] bytes, int offset, int length) throws IOException {
       try {
-        send(Integer.toHexString(length) + "\r\n");
-        connection.out().write(bytes, offset, length);
-        send("\r\n");
-      } catch (IOException broken) {
-        // The engine closes the connection after an error, which its response then describes.
-        requireSuccess(readStatus());
-        if (length > 0) {
-          throw broken;
-        }
+        tar.finish();
+        body.close();
+      } catch (EngineExchange.EarlyResponse _) {
+        // The engine may respond as soon as it has read the end of the archive.
       }
+      requireSuccess(upload);
     }
   }
 
-  private void send(String text) throws IOException {
-    connection.out().write(text.getBytes(ISO_8859_1));
-  }
-
-  /** Returns the status of the response. The first call reads the response's head. */
-  private int readStatus() throws IOException {
-    StringBuilder head = new StringBuilder();
-    while (status == 0) {
-      int next;
-      try {
-        next = in.read();
-      } catch (IOException broken) {
-        throw new IOException("the connection to the container engine broke: " + broken, broken);
-      }
-      if (next < 0 || head.length() > MAX_TEXT) {
-        throw new EOFException("the container engine closed the connection without a response");
-      }
-      head.append((char) next);
-      if (head.indexOf("\r\n\r\n", head.length() - 4) >= 0) {
-        status =
-            head.toString().matches("(?s)HTTP/\\S{3} [1-5][0-9]{2}.*")
-                ? Integer.parseInt(head, 9, 12, 10)
-                : 502;
-      }
-    }
-    return status;
-  }
-
-  private void requireSuccess(int code) throws IOException {
+  private void requireSuccess(EngineExchange response) throws IOException {
+    response.awaitResponse();
+    int code = response.getStatusCode();
     if (code == 200) {
       return;
     }
+    InputStream in = response.getBody();
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     try {
       for (int next = in.read(); next >= 0 && body.size() < MAX_TEXT; next = in.read()) {
@@ -163,7 +126,10 @@ public final class ArchiveRequest implements Closeable {
   }
 
   @Override
-  public void close() throws IOException {
-    connection.close();
+  public synchronized void close() {
+    closed = true;
+    if (exchange != null) {
+      exchange.close();
+    }
   }
 }

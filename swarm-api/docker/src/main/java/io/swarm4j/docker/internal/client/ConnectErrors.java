@@ -9,8 +9,11 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +23,13 @@ final class ConnectErrors {
   private ConnectErrors() {}
 
   /** Returns the message for the failure of the first request. */
-  static String explain(EngineAddress address, RuntimeException failure) {
+  static String explain(EngineAddress address, Duration limit, RuntimeException failure) {
+    if (failure.getCause() instanceof ClosedByInterruptException) {
+      return "the connection to the container engine was interrupted";
+    } else if (failure.getCause() instanceof SocketTimeoutException
+        && Transports.isLocal(address)) {
+      return silence(address, limit);
+    }
     String cause = EngineFailures.text(failure);
     String remedy = "start the engine, or correct its address, for example in DOCKER_HOST";
     if (Transports.isLocal(address) && OperatingSystems.isWindows()) {
@@ -53,6 +62,14 @@ final class ConnectErrors {
     return "no Docker Engine answers at " + address + " (" + cause + "); " + remedy;
   }
 
+  static String silence(EngineAddress address, Duration time) {
+    return "no Docker Engine answers at "
+        + address
+        + " (it has sent nothing for "
+        + time.toSeconds()
+        + " s); restart the engine, unless it is still starting";
+  }
+
   /** Checks the socket's file as well as the error, whose text depends on the locale. */
   private static boolean isForbidden(Path socket, String error) {
     return error.contains("Permission denied")
@@ -75,7 +92,7 @@ final class ConnectErrors {
   private static boolean rejectsCertificate(EngineAddress address) {
     HandshakeSocket plain = new HandshakeSocket();
     try (plain) {
-      RawConnection.connect(plain, address).close();
+      RawConnection.connect(plain, address, address.tls()).close();
       return false;
     } catch (IOException failure) {
       return plain.handshakeRecords > 1 && isEndedByPeer(failure);

@@ -24,16 +24,14 @@ import com.github.dockerjava.core.command.CreateContainerCmdImpl;
 import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
-import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
-import io.swarm4j.agent.internal.OperatingSystems;
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.model.UnavailableException;
-import java.io.EOFException;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.RealTime;
+import io.swarm4j.time.Timer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,15 +40,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP clients for one container engine, which use an API version that both sides support. This
+ * The client for one container engine, which uses an API version that both sides support. This
  * class is thread-safe, and all calls to the engine block.
  */
 public final class EngineConnection implements AutoCloseable {
@@ -66,78 +61,68 @@ public final class EngineConnection implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
-   * The mapper for docker-java's commands and responses. All clients share it, because the library
-   * would give each client a new mapper, which introspects all types again.
+   * The mapper for docker-java's commands and responses. All connections share it, because the
+   * library would give each one a new mapper, which introspects all types again.
    */
   private static final ObjectMapper COMMANDS = DockerClientConfig.getDefaultObjectMapper();
 
   public static final Duration DEFAULT_ANSWER_LIMIT = Duration.ofSeconds(60);
 
-  static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
-
-  /**
-   * Disables the response timeout. The value must be explicit, because a reused TLS connection
-   * would otherwise keep the timeout of its handshake.
-   */
-  private static final Duration NO_LIMIT = Duration.ZERO;
+  private static final Duration WARNING_DELAY = Duration.ofSeconds(10);
 
   private final EngineAddress address;
+  private final Duration limit;
+  private final Loop timers;
+  private final EngineHttp transport;
   private final VersionNegotiation versions;
   private final DockerHttpClient http;
   private final DockerClient calls;
-  private final DockerClient streams;
-  private final DockerClient pulls;
-  private final Duration limit;
   private @Nullable EngineDescription description;
 
-  private EngineConnection(
-      EngineAddress address,
-      DockerClientConfig config,
-      VersionNegotiation versions,
-      DockerHttpClient plain,
-      Duration limit) {
+  private EngineConnection(EngineAddress address, Duration limit, Loop timers) {
     this.address = address;
-    this.versions = versions;
-    this.http = versions.versioned(plain);
-    this.calls = DockerClientImpl.getInstance(config, http);
-    this.streams = DockerClientImpl.getInstance(config, versions.versioned(http(config, NO_LIMIT)));
     this.limit = limit;
-    // docker-java cannot cancel a request before its response begins. This long timeout eventually
-    // ends a pull request that has been abandoned.
-    this.pulls =
-        DockerClientImpl.getInstance(config, versions.versioned(http(config, pullLimit())));
+    this.timers = timers;
+    this.transport = new EngineHttp(address, limit, timers);
+    this.versions = new VersionNegotiation(address, transport);
+    this.http = versions.versioned(transport);
+    this.calls = DockerClientImpl.getInstance(config(address), http);
   }
 
   /**
    * Connects to an engine and checks that it answers.
    *
-   * @param limit the timeout for a response
+   * @param limit the timeout for a response, or zero for none
    * @throws UnavailableException if no engine answers at the address, or the engine is too old
    */
   public static EngineConnection open(EngineAddress address, Duration limit) {
-    DockerClientConfig config = config(address);
-    DockerHttpClient http = http(config, limit);
+    return open(address, limit, new RealTime().newLoop("swarm-engine-deadlines"));
+  }
+
+  /** Connects to an engine, and takes over the loop that enforces the deadlines. */
+  static EngineConnection open(EngineAddress address, Duration limit, Loop timers) {
     try {
-      VersionNegotiation versions = new VersionNegotiation(address, http);
-      requireAnswer(versions, address, limit);
-      return new EngineConnection(address, config, versions, http, limit);
-    } catch (RuntimeException failure) {
-      closeQuietly(http);
+      EngineConnection engine = new EngineConnection(address, limit, timers);
+      engine.requireAnswer();
+      return engine;
+    } catch (RuntimeException | LinkageError failure) {
+      timers.close();
       throw failure;
     }
   }
 
-  private static void requireAnswer(
-      VersionNegotiation versions, EngineAddress address, Duration limit) {
+  private void requireAnswer() {
+    Timer warning =
+        timers.schedule(
+            WARNING_DELAY, () -> LOG.warn("{}", ConnectErrors.silence(address, WARNING_DELAY)));
     try {
-      if (Transports.isLocal(address) && !OperatingSystems.isWindows()) {
-        SocketProbe.awaitAnswer(address, limit);
-      }
       versions.ping();
     } catch (UnavailableException explained) {
       throw explained;
     } catch (RuntimeException failure) {
-      throw new UnavailableException(ConnectErrors.explain(address, failure), failure);
+      throw new UnavailableException(ConnectErrors.explain(address, limit, failure), failure);
+    } finally {
+      warning.cancel();
     }
   }
 
@@ -146,35 +131,16 @@ public final class EngineConnection implements AutoCloseable {
    * because it rejects some configuration files that the docker CLI accepts.
    */
   private static DockerClientConfig config(EngineAddress address) {
-    SSLContext tls =
-        Transports.isLocal(address)
-            ? trustingNobody()
-            : Transports.isPipe(address) ? null : address.tls();
     return new DockerClientConfigDelegate(
         new DefaultDockerClientConfig.Builder()
             .withDockerHost(address.uri().toString())
             .withApiVersion(RemoteApiVersion.unknown())
-            .withCustomSslConfig(() -> tls)
             .build()) {
       @Override
       public ObjectMapper getObjectMapper() {
         return COMMANDS;
       }
     };
-  }
-
-  /**
-   * Returns a TLS context for a Unix socket, which never uses it. Without a context, docker-java
-   * would load the JVM's trust store.
-   */
-  private static @Nullable SSLContext trustingNobody() {
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(new KeyManager[0], new TrustManager[0], null);
-      return context;
-    } catch (GeneralSecurityException refused) {
-      return null;
-    }
   }
 
   /**
@@ -199,35 +165,18 @@ public final class EngineConnection implements AutoCloseable {
     return description;
   }
 
-  private static DockerHttpClient http(DockerClientConfig config, Duration limit) {
-    return new ZerodepDockerHttpClient.Builder()
-        .dockerHost(config.getDockerHost())
-        .sslConfig(config.getSSLConfig())
-        .connectionTimeout(CONNECT_LIMIT)
-        .responseTimeout(limit)
-        .build();
-  }
-
   /**
    * Checks that the engine answers.
    *
    * @throws RuntimeException if the engine does not answer
    */
-  void ping() {
+  public void ping() {
     versions.ping();
   }
 
-  /** Checks that the engine accepts and answers a new connection. This method blocks. */
-  public void pingOnNewConnection() throws IOException {
-    try (RawConnection fresh = RawConnection.open(address())) {
-      fresh
-          .out()
-          .write("GET /_ping HTTP/1.0\r\nHost: docker\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-      fresh.out().flush();
-      if (fresh.in().read() < 0) {
-        throw new EOFException("the engine has closed the connection");
-      }
-    }
+  /** Opens the connection for a request whose target includes the API version. */
+  EngineExchange connect(String method, String target) throws IOException {
+    return transport.connect(method, target);
   }
 
   /** Returns whether the engine is Podman, reached through its Docker-compatible socket. */
@@ -240,9 +189,9 @@ public final class EngineConnection implements AutoCloseable {
     return limit;
   }
 
-  /** Returns the time after which a pull request ends if the engine sends nothing. */
+  /** Returns the time after which a pull ends if the engine has not begun its response. */
   public Duration pullLimit() {
-    return limit.multipliedBy(10);
+    return limit.multipliedBy(RequestKind.SLOW_STREAM.factor);
   }
 
   public EngineAddress address() {
@@ -422,17 +371,9 @@ public final class EngineConnection implements AutoCloseable {
   /** The HTTP status and JSON body of a response from the engine. */
   public record Answer(int status, JsonNode json) {}
 
-  /** Returns the client for short calls, which has a response timeout. */
+  /** Returns docker-java's typed commands. {@link RequestKind} decides their deadlines. */
   public DockerClient calls() {
     return calls;
-  }
-
-  /**
-   * Returns the client for long-lived streams such as events and logs, which has no response
-   * timeout.
-   */
-  public DockerClient streams() {
-    return streams;
   }
 
   /**
@@ -440,7 +381,7 @@ public final class EngineConnection implements AutoCloseable {
    * credentials.
    */
   public PullImageCmd pull(String repository) {
-    return pulls.pullImageCmd(UNPARSED).withRepository(repository);
+    return calls.pullImageCmd(UNPARSED).withRepository(repository);
   }
 
   /**
@@ -488,17 +429,8 @@ public final class EngineConnection implements AutoCloseable {
 
   @Override
   public void close() {
-    closeQuietly(calls);
-    closeQuietly(streams);
-    closeQuietly(pulls);
-  }
-
-  private static void closeQuietly(AutoCloseable resource) {
-    try {
-      resource.close();
-    } catch (Exception failure) {
-      LOG.debug("a connection to the container engine could not be closed cleanly", failure);
-    }
+    transport.close();
+    timers.close();
   }
 
   /** Closes a stream, and ignores the error if the stream has already ended. */

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.swarm4j.agent.internal.OperatingSystems;
 import io.swarm4j.docker.EngineAddress;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
@@ -289,8 +290,8 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
   }
 
   private static boolean listens(EngineAddress socket) {
-    try {
-      RawConnection.open(socket).close();
+    try (Closeables sockets = new Closeables()) {
+      RawConnection.open(socket, null, sockets::own);
       return true;
     } catch (IOException stale) {
       return false;

@@ -156,7 +156,7 @@ public final class EngineWatch implements AutoCloseable {
     }
     Instant since = loop.now().minus(OVERLAP);
     engine
-        .streams()
+        .calls()
         .eventsCmd()
         .withEventTypeFilter(
             engine.isPodman()

@@ -1,19 +1,14 @@
 package io.swarm4j.docker.internal.client;
 
-import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.ExecStreams;
-import io.swarm4j.model.internal.Durations;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.concurrent.ExecutionException;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,72 +22,45 @@ public final class HijackedStream implements AutoCloseable {
   private static final int HEADER_BYTES = 8;
   private static final int CHUNK_BYTES = 8 * 1024;
   private static final int STDERR = 2;
-  private static final int MAX_HEAD_BYTES = 16 * 1024;
+  private static final int MAX_ERROR_BYTES = 16 * 1024;
+  private static final Map<String, String> UPGRADE =
+      Map.of("Content-Type", "application/json", "Connection", "Upgrade", "Upgrade", "tcp");
 
+  private final EngineExchange exchange;
   private final RawConnection connection;
   private final InputStream in;
 
-  private HijackedStream(RawConnection connection) {
-    this.connection = connection;
-    this.in = connection.in();
+  private HijackedStream(EngineExchange exchange) {
+    this.exchange = exchange;
+    this.connection = exchange.connection();
+    this.in = exchange.getBody();
   }
 
   /**
    * Sends a POST request and blocks until the engine has accepted the upgrade.
    *
    * @param path the request path, including the API version
-   * @param work runs the request, because a Unix socket and a named pipe have no read timeout
    * @throws Refused if the engine answers with an error status
    * @throws SocketTimeoutException if the engine does not answer within its response timeout
    */
-  public static HijackedStream open(
-      EngineConnection engine, BlockingWork work, String path, String json) throws IOException {
-    RawConnection connection = RawConnection.open(engine.address());
-    Duration limit = engine.answerLimit();
-    Optional<HijackedStream> upgraded = Optional.empty();
-    try {
-      upgraded =
-          work.callWithin(
-                  limit,
-                  () -> Optional.of(upgrade(connection, path, json)),
-                  Optional::<HijackedStream>empty)
-              .get();
-      return upgraded.orElseThrow(() ->
-          new SocketTimeoutException(
-              "the container engine has not opened the stream within " + Durations.exact(limit)));
-    } catch (ExecutionException failed) {
-      throw failed.getCause() instanceof IOException cause ? cause : new IOException(failed);
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the wait for the container engine was interrupted");
-    } finally {
-      if (upgraded.isEmpty()) {
-        connection.close();
-      }
-    }
-  }
-
-  /** Sends the request on a connection, and closes the connection if the upgrade fails. */
-  static HijackedStream upgrade(RawConnection connection, String path, String json)
+  public static HijackedStream open(EngineConnection engine, String path, String json)
       throws IOException {
+    EngineExchange exchange = engine.connect("POST", path);
     try {
-      byte[] body = json.getBytes(StandardCharsets.UTF_8);
-      String head =
-          "POST "
-              + path
-              + " HTTP/1.1\r\nHost: docker\r\nContent-Type: application/json\r\n"
-              + "Connection: Upgrade\r\nUpgrade: tcp\r\nContent-Length: "
-              + body.length
-              + "\r\n\r\n";
-      OutputStream out = connection.out();
-      out.write(head.getBytes(StandardCharsets.ISO_8859_1));
-      out.write(body);
-      out.flush();
-      HijackedStream hijacked = new HijackedStream(connection);
-      hijacked.awaitAgreement();
-      return hijacked;
+      exchange.send(UPGRADE, json.getBytes(StandardCharsets.UTF_8));
+      exchange.awaitResponse();
+      int status = exchange.getStatusCode();
+      if (status != 101 && status != 200) {
+        byte[] text = exchange.getBody().readNBytes(MAX_ERROR_BYTES);
+        throw new Refused(
+            "the container engine rejected the request with HTTP status "
+                + status
+                + ": "
+                + new String(text, StandardCharsets.UTF_8).strip());
+      }
+      return new HijackedStream(exchange);
     } catch (IOException | RuntimeException failure) {
-      connection.close();
+      exchange.close();
       throw failure;
     }
   }
@@ -103,29 +71,6 @@ public final class HijackedStream implements AutoCloseable {
 
     Refused(String message) {
       super(message);
-    }
-  }
-
-  private void awaitAgreement() throws IOException {
-    StringBuilder head = new StringBuilder();
-    while (head.indexOf("\r\n\r\n") < 0) {
-      int next = in.read();
-      if (next < 0 || head.length() > MAX_HEAD_BYTES) {
-        throw new EOFException(
-            "the container engine did not send a complete HTTP response header: " + head);
-      }
-      head.append((char) next);
-    }
-    int status = Integer.parseInt(head.substring(9, 12));
-    if (status != 101 && status != 200) {
-      byte[] rest = new byte[MAX_HEAD_BYTES];
-      int count = in.read(rest);
-      String text = count < 0 ? "" : new String(rest, 0, count, StandardCharsets.UTF_8);
-      throw new Refused(
-          "the container engine rejected the request with HTTP status "
-              + status
-              + ": "
-              + text.strip());
     }
   }
 
@@ -141,7 +86,7 @@ public final class HijackedStream implements AutoCloseable {
   public void send(InputStream input) {
     try {
       copy(input);
-      connection.endOutput();
+      connection.sendingSide().close();
     } catch (IOException ended) {
       LOG.trace("the stream was closed before all standard input was sent", ended);
     }
@@ -206,6 +151,6 @@ public final class HijackedStream implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    connection.close();
+    exchange.close();
   }
 }

@@ -54,7 +54,7 @@ public final class EngineAttachment implements Interaction {
     this.terminal = terminal;
     this.output =
         work.callUntilDone(() -> {
-          try (HijackedStream hijacked = HijackedStream.open(engine, work, path(input), "")) {
+          try (HijackedStream hijacked = HijackedStream.open(engine, path(input), "")) {
             if (input) {
               // Do not signal the end of the input, because the engine would close the whole
               // connection.

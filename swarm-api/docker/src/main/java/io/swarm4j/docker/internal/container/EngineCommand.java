@@ -166,7 +166,6 @@ final class EngineCommand implements Interaction {
     try (HijackedStream hijacked =
         HijackedStream.open(
             engine,
-            work,
             "/" + engine.version() + "/exec/" + created + "/start",
             "{\"Detach\":false,\"Tty\":" + spec.tty() + "}")) {
       if (spec.size() != null) {

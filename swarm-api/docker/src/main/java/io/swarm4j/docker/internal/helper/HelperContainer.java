@@ -130,7 +130,7 @@ public final class HelperContainer implements PacketFaults.Namespace, AutoClosea
     EngineConnection engine = tools.engine();
     String path = "/" + engine.version() + "/containers/" + id + "/attach";
     HijackedStream stream =
-        HijackedStream.open(engine, tools.work(), path + "?stream=1&stdin=1&stdout=1&stderr=1", "");
+        HijackedStream.open(engine, path + "?stream=1&stdin=1&stdout=1&stderr=1", "");
     return greet(tools, id, stream, () -> tools.onEngine().start(id));
   }
 
@@ -149,8 +149,7 @@ public final class HelperContainer implements PacketFaults.Namespace, AutoClosea
             .exec()
             .getId();
     String path = "/" + engine.version() + "/exec/" + command + "/start";
-    HijackedStream stream =
-        HijackedStream.open(engine, tools.work(), path, "{\"Detach\":false,\"Tty\":false}");
+    HijackedStream stream = HijackedStream.open(engine, path, "{\"Detach\":false,\"Tty\":false}");
     return greet(tools, id, stream, () -> {});
   }
 

@@ -150,7 +150,7 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
     Project.Build build = request.section();
     String context = build.context();
     try (Closeables resources = new Closeables()) {
-      BuildImageCmd command = engine.streams().buildImageCmd();
+      BuildImageCmd command = engine.calls().buildImageCmd();
       if (Dockerfile.isRemote(build)) {
         command
             .withRemote(URI.create(context.replaceFirst("^(git@[^:]+):", "ssh://$1/")))

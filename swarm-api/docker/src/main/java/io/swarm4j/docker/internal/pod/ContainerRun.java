@@ -73,7 +73,7 @@ record ContainerRun(ContainerTools tools, String container, BooleanSupplier isCl
           @Override
           public void onNext(WaitResponse ignored) {}
         }) {
-      tools.engine().streams().waitContainerCmd(container).exec(waiting);
+      tools.engine().calls().waitContainerCmd(container).exec(waiting);
       // A firewall can drop a quiet connection without closing it, so the state is also polled.
       boolean ended = false;
       while (!ended) {

@@ -132,8 +132,8 @@ final class DockerContainer extends EngineTask
   /**
    * The results of the inspection that follows the start.
    *
-   * @param exclusive whether the container holds a host port or a fixed address that the next task
-   *     may need
+   * @param exclusive whether the container holds a host port, a fixed address or a writable mount,
+   *     which the next task or the caller of a wait may need
    */
   private record Details(
       @Nullable ContainerSockets sockets,
@@ -675,7 +675,11 @@ final class DockerContainer extends EngineTask
             pid == null ? 0 : pid,
             Boolean.TRUE.equals(found.getConfig().getTty()),
             Boolean.TRUE.equals(found.getConfig().getStdinOpen()),
-            EngineContainers.isExclusive(found),
+            EngineContainers.isExclusive(found)
+                || Objects.requireNonNullElse(
+                        found.getMounts(), List.<InspectContainerResponse.Mount>of())
+                    .stream()
+                    .anyMatch(mount -> Boolean.TRUE.equals(mount.getRW())),
             stopSignalOf(found),
             meter);
     RoutesToContainers routes = server.networks().routes();
@@ -915,8 +919,7 @@ final class DockerContainer extends EngineTask
    * <p>The engine answers an inspection only after it has cleaned up the container, which takes
    * seconds when many containers exit at once. To let the next task start sooner, the exit is
    * reported without an inspection where that is safe. The container is still inspected if it holds
-   * a host port or fixed address that the next task may need, or if the reason for the exit is not
-   * yet known.
+   * something that others may need, or if the reason for the exit is not yet known.
    *
    * @param code the exit code, or null if the event did not include it
    */

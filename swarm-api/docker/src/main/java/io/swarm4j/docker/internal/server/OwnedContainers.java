@@ -4,6 +4,7 @@ import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.VolumesFrom;
@@ -34,6 +35,7 @@ import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dns.ResolvConf;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -363,7 +365,7 @@ public final class OwnedContainers {
     try {
       return containers.create(command, places);
     } catch (ConflictException taken) {
-      InspectContainerResponse holder = containers.inspect(ContainerNames.of(task));
+      InspectContainerResponse holder = holderOfName(task);
       Map<String, String> labels =
           Objects.requireNonNullElse(holder.getConfig().getLabels(), Map.of());
       boolean ours =
@@ -374,6 +376,19 @@ public final class OwnedContainers {
       }
       containers.remove(holder.getId());
       return containers.create(command, places);
+    }
+  }
+
+  /**
+   * Inspects the container that has a task's name. The engine reserves the name before it shows the
+   * container, so a missing one counts as an outage, after which the caller tries again.
+   */
+  private InspectContainerResponse holderOfName(TaskContext task) {
+    try {
+      return containers.inspect(ContainerNames.of(task));
+    } catch (NotFoundException _) {
+      throw new UncheckedIOException(
+          new IOException("the engine is still creating the container for an earlier request"));
     }
   }
 

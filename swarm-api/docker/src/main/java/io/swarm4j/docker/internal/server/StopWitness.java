@@ -6,7 +6,6 @@ import com.github.dockerjava.api.model.Event;
 import io.swarm4j.agent.internal.EndFacts;
 import io.swarm4j.agent.internal.EndFacts.Stop;
 import io.swarm4j.docker.internal.client.EngineConnection;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -116,18 +115,17 @@ final class StopWitness {
 
   /**
    * Checks after a signal and an exit that the engine still accepts clients. An engine that shuts
-   * down closes its socket before it stops its containers, but may keep serving open connections.
-   * This method blocks.
+   * down closes its socket before it stops its containers. This method blocks.
    *
    * @throws UncheckedIOException if the engine is away, so that the caller tries again later
    */
   void requireEngine() {
     if (sawSignal() && sawExit) {
       try {
-        engine.pingOnNewConnection();
-      } catch (IOException away) {
+        engine.ping();
+      } catch (UncheckedIOException away) {
         engineWentAway = true;
-        throw new UncheckedIOException(away);
+        throw away;
       }
     }
   }

@@ -73,7 +73,7 @@ public final class VolumeHelpers {
       return "v" + volume;
     }
 
-    ArchiveRequest request(String path) throws IOException {
+    ArchiveRequest request(String path) {
       return new ArchiveRequest(engine, name, path);
     }
 

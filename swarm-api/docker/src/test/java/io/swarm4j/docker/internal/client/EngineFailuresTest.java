@@ -75,7 +75,8 @@ class EngineFailuresTest {
   void aForbiddenSocketNamesTheGroup() {
     RuntimeException denied = new RuntimeException(new SocketException("Permission denied"));
 
-    assertThat(ConnectErrors.explain(EngineAddress.of("unix:///absent.sock"), denied))
+    assertThat(
+            ConnectErrors.explain(EngineAddress.of("unix:///absent.sock"), Duration.ZERO, denied))
         .contains("has no permission", "normally docker")
         .doesNotContain("start the engine");
   }

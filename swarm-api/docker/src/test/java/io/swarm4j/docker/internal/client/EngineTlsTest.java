@@ -5,25 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.docker.TlsEngine;
 import io.swarm4j.model.Ip;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.RealTime;
-import io.swarm4j.time.Timer;
-import io.swarm4j.time.VirtualTime;
-import io.swarm4j.time.internal.ForwardingLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
@@ -40,7 +35,7 @@ class EngineTlsTest {
   @TempDir Path folder;
 
   private final AtomicInteger requests = new AtomicInteger();
-  private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
+
   private HttpsServer server;
 
   private EngineAddress serve(String certifiedAddress) throws Exception {
@@ -54,9 +49,7 @@ class EngineTlsTest {
         exchange -> {
           try (exchange) {
             requests.incrementAndGet();
-            if (exchange.getRequestURI().getPath().equals("/silent")) {
-              finished.join();
-            }
+
             exchange.getResponseHeaders().add("Api-Version", "1.44");
             exchange.sendResponseHeaders(200, 2);
             exchange.getResponseBody().write(new byte[] {'{', '}'});
@@ -68,7 +61,7 @@ class EngineTlsTest {
 
   @AfterEach
   void stop() {
-    finished.complete(true);
+
     server.stop(0);
   }
 
@@ -77,7 +70,12 @@ class EngineTlsTest {
   }
 
   private static void attach(EngineAddress address) throws IOException {
-    HijackedStream.upgrade(RawConnection.open(address), "/attach", "").close();
+    try (Loop timers = new RealTime().newLoop("timers");
+        EngineHttp http = new EngineHttp(address, Duration.ofMinutes(1), timers);
+        EngineExchange exchange = http.connect("POST", "/attach")) {
+      exchange.send(Map.of(), new byte[0]);
+      exchange.awaitResponse();
+    }
   }
 
   @Test
@@ -142,27 +140,5 @@ class EngineTlsTest {
 
     assertThatThrownBy(() -> call(address)).hasMessageContaining(file + " is missing");
     assertThatThrownBy(() -> attach(address)).hasMessageContaining(file + " is missing");
-  }
-
-  @Test
-  @Timeout(60)
-  void anUpgradeThatGetsNoAnswerTimesOut() throws Exception {
-    VirtualTime time = new VirtualTime(1);
-    Loop timers = time.newLoop("timers");
-    Loop expiring =
-        new ForwardingLoop(timers) {
-          @Override
-          public Timer schedule(Duration delay, Runnable work) {
-            work.run();
-            return Timer.NONE;
-          }
-        };
-    try (EngineConnection engine =
-            EngineConnection.open(serve("127.0.0.1"), Duration.ofMinutes(1));
-        BlockingWork work = new BlockingWork(new RealTime(), "upgrade", expiring)) {
-      assertThatThrownBy(() -> HijackedStream.open(engine, work, "/silent", ""))
-          .isInstanceOf(SocketTimeoutException.class)
-          .hasMessageContaining("has not opened the stream within");
-    }
   }
 }
