@@ -1,6 +1,7 @@
 package io.swarm4j.agent;
 
 import io.swarm4j.agent.internal.BalancedConnections;
+import io.swarm4j.agent.internal.PublishedPorts;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.NodeStreams;
@@ -84,6 +85,8 @@ public final class Agent implements AutoCloseable {
   private final NodeMeter meter;
   private final NodeTransfers transfers;
   private final OwnStreams ownStreams;
+  private volatile PublishedPorts publishedPorts =
+      _ -> CompletableFuture.completedFuture(PublishedPorts.UNKNOWN);
   private final Fencing fencing;
   private final ManagerConnection connection;
   private final StatusReporter reporter;
@@ -190,6 +193,11 @@ public final class Agent implements AutoCloseable {
    */
   public void countConnectionsOf(BalancedConnections balancer) {
     meter.countAlso(balancer);
+  }
+
+  /** Sets the source of the answers about published ports. Call this method before the start. */
+  public void checkPortsWith(PublishedPorts ports) {
+    publishedPorts = ports;
   }
 
   /**
@@ -432,7 +440,9 @@ public final class Agent implements AutoCloseable {
     @Override
     public void opened(long session, Managers.Link link) {
       expelled = false;
-      streams = new TaskStreams(loop, session, Agent.this::container, meter, transfers, link::send);
+      streams =
+          new TaskStreams(
+              loop, session, Agent.this::container, meter, transfers, publishedPorts, link::send);
       for (TaskRun run : runs.values()) {
         // Reports a task only if the leader has assigned it to this agent and the agent is still
         // monitoring it. For any other task, the leader's status is more accurate than the agent's.

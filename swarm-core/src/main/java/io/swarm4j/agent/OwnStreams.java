@@ -1,5 +1,6 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.agent.internal.PublishedPorts;
 import io.swarm4j.agent.protocol.FromTask;
 import io.swarm4j.agent.protocol.FromTask.Cause;
 import io.swarm4j.agent.protocol.FromTask.End;
@@ -14,6 +15,7 @@ import io.swarm4j.time.Loop;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -38,7 +40,15 @@ final class OwnStreams implements NodeStreams {
       NodeMeter meter,
       NodeTransfers transfers) {
     this.loop = loop;
-    this.streams = new TaskStreams(loop, NO_SESSION, containers, meter, transfers, this::handle);
+    this.streams =
+        new TaskStreams(
+            loop,
+            NO_SESSION,
+            containers,
+            meter,
+            transfers,
+            _ -> CompletableFuture.completedFuture(PublishedPorts.UNKNOWN),
+            this::handle);
   }
 
   @Override

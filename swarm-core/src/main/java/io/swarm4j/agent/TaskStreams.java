@@ -1,6 +1,7 @@
 package io.swarm4j.agent;
 
 import io.swarm4j.agent.internal.FileRequest;
+import io.swarm4j.agent.internal.PublishedPorts;
 import io.swarm4j.agent.internal.UsageRequest;
 import io.swarm4j.agent.protocol.FromTask;
 import io.swarm4j.agent.protocol.FromTask.Cause;
@@ -31,6 +32,7 @@ final class TaskStreams {
   private final Function<TaskId, @Nullable Container> containers;
   private final NodeMeter meter;
   private final NodeTransfers transfers;
+  private final PublishedPorts ports;
   private final Consumer<ToManager.StreamPart> out;
   private final Map<Long, OpenStream> open = new LinkedHashMap<>();
 
@@ -45,7 +47,9 @@ final class TaskStreams {
       Function<TaskId, @Nullable Container> containers,
       NodeMeter meter,
       NodeTransfers transfers,
+      PublishedPorts ports,
       Consumer<ToManager.StreamPart> out) {
+    this.ports = ports;
     this.meter = meter;
     this.transfers = transfers;
     this.loop = loop;
@@ -78,6 +82,9 @@ final class TaskStreams {
     TaskRequest request = begin.request();
     if (request instanceof TaskRequest.Meter usage) {
       meter(id, usage.request());
+      return;
+    } else if (request instanceof TaskRequest.CheckPorts check) {
+      ports.check(check).thenAcceptAsync(answer -> send(id, new End(answer)), loop);
       return;
     } else if (request instanceof TaskRequest.Transfer(FileRequest files)) {
       open.put(id, transfers.open(files, begin.credit(), part -> send(id, part)));

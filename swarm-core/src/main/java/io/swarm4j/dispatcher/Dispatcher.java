@@ -74,6 +74,7 @@ public final class Dispatcher implements Reconciler {
   private final Leases leases;
   private final ClockVotes clocks;
   private final AssignmentRouter router;
+  private final PortHolds ports;
 
   private @Nullable UsageHandover handover;
   private @Nullable ControlLoop controlLoop;
@@ -102,6 +103,14 @@ public final class Dispatcher implements Reconciler {
     this.leases = new Leases(store, loop, sessions, liveness::leaseExpired);
     this.router =
         new AssignmentRouter(store, loop, gate, sessions, leases, connections, liveness::removed);
+    this.ports =
+        new PortHolds(
+            store,
+            loop,
+            gate,
+            sessions,
+            streams,
+            change -> Objects.requireNonNull(controlLoop).offer(change));
     store.onCommit(commit -> {
       if (control != null) {
         liveness.committed(commit);
@@ -360,10 +369,11 @@ public final class Dispatcher implements Reconciler {
 
     List<Sample> usage = report.sequence() > session.lastReport ? report.usage() : List.of();
     session.lastReport = Math.max(session.lastReport, report.sequence());
+    List<ToManager.TaskReport> tasks = ports.filter(session, report.tasks());
     writes
         .offer(tx -> {
           describe(tx, session.node, report.description());
-          StatusMerge.apply(tx, session.node, report.tasks());
+          StatusMerge.apply(tx, session.node, tasks);
           ledger.addSamples(tx, session.node, usage, true);
         })
         .whenComplete((done, failure) -> {

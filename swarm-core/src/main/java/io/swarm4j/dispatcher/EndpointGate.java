@@ -28,6 +28,14 @@ public interface EndpointGate {
   CompletionStage<Void> withdrawn(Task task, long revision);
 
   /**
+   * Checks whether the swarm claims its published ports for whole machines. A new task then counts
+   * as running only once a node has opened the ports of its service.
+   */
+  default boolean claimsPorts() {
+    return false;
+  }
+
+  /**
    * A gate that lets every task stop immediately. It is for swarms in which no load balancer has to
    * stop sending connections to the task first.
    */

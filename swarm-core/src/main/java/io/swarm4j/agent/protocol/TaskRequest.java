@@ -4,6 +4,7 @@ import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.internal.FileRequest;
 import io.swarm4j.agent.internal.UsageRequest;
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.TaskId;
 import java.time.Duration;
@@ -68,6 +69,15 @@ public sealed interface TaskRequest {
       throw new UnsupportedOperationException("a transfer need not refer to a task");
     }
   }
+
+  /**
+   * Asks whether the node has opened the published ports of a task's service. The stream ends with
+   * the answer of {@link io.swarm4j.agent.internal.PublishedPorts}.
+   *
+   * @param started whether the task has started on the node that is asked
+   */
+  @SinceLevel(13)
+  record CheckPorts(TaskId task, ServiceId service, boolean started) implements TaskRequest {}
 
   /**
    * A request about the resource usage of tasks. Because the request is not about a single task,

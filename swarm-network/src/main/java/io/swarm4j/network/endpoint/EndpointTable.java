@@ -108,8 +108,8 @@ public final class EndpointTable {
     boolean served = before != null && ServiceFrontends.serves(before);
     boolean serves = after != null && ServiceFrontends.serves(after);
     return served != serves
-        || (before != null && ServiceFrontends.awaitsHealth(before))
-        || (after != null && ServiceFrontends.awaitsHealth(after))
+        || (before != null && ServiceFrontends.hasStarted(before))
+        || (after != null && ServiceFrontends.hasStarted(after))
         || (served
             && before != null
             && after != null

@@ -43,6 +43,9 @@ final class ServiceFrontends {
   /** The tasks behind the published ports. */
   private final List<Task> published;
 
+  /** The nodes with a task that has started but is not running yet. They open its host ports. */
+  private final List<NodeId> starting;
+
   private final List<ServiceFrontend> found = new ArrayList<>();
 
   private ServiceFrontends(Service service, Collection<Task> tasks, @Nullable NetworkId ingress) {
@@ -57,6 +60,7 @@ final class ServiceFrontends {
                 .filter(task -> awaitsHealth(task) && !service.withholdsTraffic(task))
                 .toList()
             : serving;
+    this.starting = tasks.stream().filter(ServiceFrontends::hasStarted).map(Task::nodeId).toList();
   }
 
   static List<ServiceFrontend> of(
@@ -88,12 +92,17 @@ final class ServiceFrontends {
         && service.spec().task().container().probes() == null;
   }
 
-  /** Returns whether a task of the user-space data plane has started, but is not healthy yet. */
-  static boolean awaitsHealth(Task task) {
+  /** Returns whether a task has a container, but does not count as running yet. */
+  static boolean hasStarted(Task task) {
     return task.state() == TaskState.STARTING
         && task.status().container() != null
         && task.isDesiredAlive()
-        && task.nodeId() != null
+        && task.nodeId() != null;
+  }
+
+  /** Returns whether a task of the user-space data plane has started, but is not healthy yet. */
+  private static boolean awaitsHealth(Task task) {
+    return hasStarted(task)
         && !task.attachments().isEmpty()
         && task.attachments().get(0).address().toInetAddress().isLoopbackAddress();
   }
@@ -113,6 +122,7 @@ final class ServiceFrontends {
       Map<NodeId, List<Backend>> onNodes = new LinkedHashMap<>();
       backends.forEach(
           one -> onNodes.computeIfAbsent(one.node(), node -> new ArrayList<>()).add(one));
+      starting.forEach(node -> onNodes.putIfAbsent(node, List.of()));
       onNodes.forEach((node, there) -> found.add(frontend(Kind.HOST, node, port, there)));
     }
   }

@@ -159,6 +159,11 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     return nodeNetworks;
   }
 
+  @Override
+  public boolean claimsPorts() {
+    return plane.running() == null ? nodeNetworks.claimsPorts() : options.localhost();
+  }
+
   /**
    * Closes the published ports of a halted node, or reopens them, as {@link
    * UserSpacePlane#setHalted} does. The stage completes with false if no user-space data plane is

@@ -122,6 +122,11 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   }
 
   @Override
+  public boolean claimsPorts() {
+    return localhost;
+  }
+
+  @Override
   public NetworkSurroundings surroundings(State state) {
     return NetworkSurroundings.NONE.withCarried(AddressPlan.overlays(state), false);
   }

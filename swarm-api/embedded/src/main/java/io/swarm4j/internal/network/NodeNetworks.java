@@ -110,6 +110,11 @@ public final class NodeNetworks implements ManagerNetwork {
     return byNode.values().stream().flatMap(plane -> plane.portProblems().stream()).toList();
   }
 
+  @Override
+  public boolean claimsPorts() {
+    return !isEmpty();
+  }
+
   public boolean isEmpty() {
     return byNode.isEmpty();
   }

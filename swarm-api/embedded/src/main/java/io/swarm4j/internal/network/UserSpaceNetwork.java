@@ -72,12 +72,25 @@ public abstract class UserSpaceNetwork implements ManagerNetwork {
   @Override
   public List<PortProblem> portProblems() {
     UserSpacePlane plane = runningPlane();
-    return plane == null
-        ? fallback().portProblems()
-        : plane.closedPorts().stream()
+    return (plane == null ? fallback() : of(plane)).portProblems();
+  }
+
+  /** Returns access to the ports of a data plane that runs without a manager. */
+  public static NetworkAccess of(UserSpacePlane plane) {
+    return new NetworkAccess() {
+      @Override
+      public CompletionStage<@Nullable Void> inForce(long revision) {
+        return plane.inForce(revision);
+      }
+
+      @Override
+      public List<PortProblem> portProblems() {
+        return plane.closedPorts().stream()
             .map(port ->
                 new PortProblem(
                     port.service(), port.node(), port.address(), port.cause(), port.scope()))
             .toList();
+      }
+    };
   }
 }

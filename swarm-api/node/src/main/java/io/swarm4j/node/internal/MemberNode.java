@@ -17,10 +17,14 @@ import io.swarm4j.dispatcher.LocalManagers;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.assembly.NodeRuntimes;
+import io.swarm4j.internal.network.LeaderNetwork;
 import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.internal.network.NodeNetworks;
+import io.swarm4j.internal.network.PortCheck;
+import io.swarm4j.internal.network.UserSpaceNetwork;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeDescription;
@@ -285,6 +289,12 @@ public final class MemberNode implements AutoCloseable {
       if (network != null) {
         plane.add(settings.hostname(), network);
       }
+      agent.checkPortsWith(
+          new PortCheck(
+              agent.node(),
+              agentLoop,
+              state::view,
+              () -> network == null ? userSpacePlane() : plane));
       WorkerBackend local =
           new WorkerBackend(
               tasks.state(),
@@ -461,6 +471,14 @@ public final class MemberNode implements AutoCloseable {
   private @Nullable ManagerNetwork managerNetwork() {
     ManagerPart part = manager();
     return part == null ? null : part.network();
+  }
+
+  private @Nullable NetworkAccess userSpacePlane() {
+    if (managerNetwork() instanceof LeaderNetwork own && own.isCarrying()) {
+      return own;
+    }
+    UserSpacePlane plane = dataPlane == null ? null : dataPlane.plane();
+    return plane == null ? null : UserSpaceNetwork.of(plane);
   }
 
   /** Returns the address at which the tasks of this node are reached. */
