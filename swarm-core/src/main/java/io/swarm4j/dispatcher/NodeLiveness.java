@@ -7,6 +7,7 @@ import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeStatus;
@@ -57,7 +58,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A node that has announced a restart is not marked as down for the time that it has asked for.
  * This does not affect the {@link Leases} of its fenced tasks. A node with a {@link CrashNotice} is
- * marked as down when its lease expires. This class is confined to the manager's loop.
+ * marked as down when its lease expires. The only node of a swarm is not marked as down for being
+ * slow, because its containers may still run, and no other node could take their tasks. This class
+ * is confined to the manager's loop.
  */
 final class NodeLiveness {
   /** The maximum number of requests to delete a volume that one heartbeat response carries. */
@@ -84,7 +87,6 @@ final class NodeLiveness {
   private static final Duration SPREAD_PER_SESSION = Duration.ofMillis(2);
 
   private static final int MAX_REGISTRATIONS = 3;
-  private static final Duration MAX_UNFIT_SILENCE = Duration.ofSeconds(15);
 
   private final Store store;
   private final NeededImages images;
@@ -94,8 +96,11 @@ final class NodeLiveness {
   private final Map<NodeId, MonotonicTime> disconnectedAt = new HashMap<>();
   private final Map<NodeId, Restart> restarts = new HashMap<>();
 
-  /** When each node without a session has last reported that its runtime is unavailable. */
-  private final Map<NodeId, MonotonicTime> unfitAt = new HashMap<>();
+  /** Identifies the current outage of a node that stays up because it is alone. */
+  private final Map<NodeId, Object> outages = new HashMap<>();
+
+  /** The nodes that have announced their shutdown, and have not reported since. */
+  private final Set<NodeId> left = new HashSet<>();
 
   /** The nodes whose connection has closed without a goodbye, and that have not reported since. */
   private final Set<NodeId> vanished = new HashSet<>();
@@ -132,7 +137,8 @@ final class NodeLiveness {
   void opened(Session session) {
     disconnectedAt.remove(session.node);
     restarts.remove(session.node);
-    unfitAt.remove(session.node);
+    outages.remove(session.node);
+    left.remove(session.node);
     vanished.remove(session.node);
     groupChanges.forget(session.node);
     session.lastContact = MonotonicTime.now(loop);
@@ -190,6 +196,7 @@ final class NodeLiveness {
     }
     if (beat.closing() && !session.closing) {
       session.closing = true;
+      left.add(session.node);
       write(tx -> markClosing(tx, session));
     }
   }
@@ -222,7 +229,8 @@ final class NodeLiveness {
     if (node == null
         || silence.isRunning(id)
         || sessions.isConnected(id)
-        || awaitsRestart(tx, node)) {
+        || awaitsRestart(tx, node)
+        || staysUpAlone(tx, node, later -> markExpired(later, id))) {
       return;
     }
     if (control != null
@@ -250,7 +258,7 @@ final class NodeLiveness {
     if (node == null || sessions.isConnected(id)) {
       return;
     }
-    unfitAt.put(id, MonotonicTime.now(loop));
+
     vanished.remove(id);
     NodeStatus status = node.status();
     boolean known = status.state() == NodeState.DOWN || status.state() == NodeState.DISCONNECTED;
@@ -385,7 +393,9 @@ final class NodeLiveness {
     if (node == null
         || sessions.isConnected(id)
         || awaitsRestart(tx, node)
-        || node.status().state() == state) {
+        || node.status().state() == state
+        || (state == NodeState.DOWN
+            && staysUpAlone(tx, node, later -> mark(later, id, state, message)))) {
       return;
     }
     Node marked = node.withStatus(node.status().to(state, message, tx.now()));
@@ -466,10 +476,7 @@ final class NodeLiveness {
             if (then == null || !then.status().equals(node.status())) {
               return;
             }
-            if (isAloneAndWaitsForRuntime(tx, node)) {
-              disconnectedAt.remove(node.id());
-              awaitReconnect(node);
-            } else if (hasCrashed(tx, then)) {
+            if (hasCrashed(tx, then)) {
               LOG.info(
                   "node {} ({}) has not reconnected; its containers stay until its lease expires",
                   then.hostname(),
@@ -494,14 +501,33 @@ final class NodeLiveness {
   }
 
   /**
-   * Checks whether the only node of a swarm is alive and lacks only its runtime. Such a node is not
-   * marked as down, because its containers may still run, and no other node could take their tasks.
+   * Checks whether a silent node must not be marked as down, because it is the swarm's only node
+   * and has not been seen to leave. Such a node is marked as disconnected.
+   *
+   * @param again repeats the caller's decision, which changes when another node joins
    */
-  private boolean isAloneAndWaitsForRuntime(Transaction tx, Node node) {
-    MonotonicTime reported = unfitAt.get(node.id());
-    return reported != null
-        && reported.plus(MAX_UNFIT_SILENCE).isAfter(MonotonicTime.now(loop))
-        && tx.nodes().size() == 1;
+  private boolean staysUpAlone(Transaction tx, Node node, Consumer<Transaction> again) {
+    NodeId id = node.id();
+    if (control == null
+        || node.status().state() == NodeState.DOWN
+        || vanished.contains(id)
+        || left.contains(id)
+        || node.role() != NodeRole.MANAGER
+        || tx.nodes().size() > 1) {
+      return false;
+    }
+    if (node.status().state() == NodeState.READY) {
+      tx.put(node.withStatus(node.status().to(NodeState.DISCONNECTED, SILENT, tx.now())));
+    }
+    Object outage = outages.computeIfAbsent(id, _ -> new Object());
+    control.after(
+        timing().reconnect(),
+        later -> {
+          if (outage.equals(outages.get(id))) {
+            again.accept(later);
+          }
+        });
+    return true;
   }
 
   /**
@@ -563,7 +589,8 @@ final class NodeLiveness {
     forgetRegistrations(node);
     disconnectedAt.remove(node);
     restarts.remove(node);
-    unfitAt.remove(node);
+    outages.remove(node);
+    left.remove(node);
     vanished.remove(node);
     groupChanges.forget(node);
     silence.cancel(node);
@@ -669,6 +696,8 @@ final class NodeLiveness {
     disconnectedAt.clear();
     restarts.clear();
     vanished.clear();
+    outages.clear();
+    left.clear();
     unmarked.clear();
   }
 

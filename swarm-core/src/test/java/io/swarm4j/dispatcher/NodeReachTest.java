@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.FeatureLevel;
+import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -166,17 +168,32 @@ class NodeReachTest {
     return swarm.store.view().node(id).status();
   }
 
-  @Test
-  void onlyNodeIsNotDownWhileItReportsThatItsRuntimeIsAway() {
-    FakeNode node = swarm.connect(swarm.newNode());
-    for (int i = 0; i < 60; i++) {
-      node.say(new ToManager.Unfit(node.id, "wedged", List.of(), List.of(), false));
-      swarm.time.advance(Duration.ofSeconds(1));
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void theOnlyNodeIsNotDownForBeingSlowUntilAnotherNodeJoins(
+      boolean reportsItsRuntime, boolean hasFailoverTime) {
+    NodeId id = swarm.newNode();
+    swarm.write(tx -> {
+      tx.put(tx.node(id).withRole(NodeRole.MANAGER));
+      return tx.put(
+          tx.cluster()
+              .withSpec(
+                  tx.cluster()
+                      .spec()
+                      .withFailover(hasFailoverTime ? Duration.ofSeconds(10) : null)));
+    });
+    FakeNode node = swarm.connect(id);
+    node.register();
+    if (reportsItsRuntime) {
+      node.say(new ToManager.Goodbye(node.session(), "wedged"));
+      node.say(new ToManager.Unfit(id, "wedged", List.of(), List.of(), false));
     }
-    assertThat(swarm.state(node.id)).isEqualTo(NodeState.DISCONNECTED);
+    swarm.time.advance(Duration.ofHours(1));
+    assertThat(swarm.state(id)).isEqualTo(NodeState.DISCONNECTED);
 
+    swarm.newNode();
     swarm.time.advance(Duration.ofMinutes(1));
-    assertThat(swarm.state(node.id)).isEqualTo(NodeState.DOWN);
+    assertThat(swarm.state(id)).isEqualTo(NodeState.DOWN);
   }
 
   @Test
