@@ -143,7 +143,8 @@ final class ComposeShop implements Application {
             .replaceAll("\\bDESIGN", setup.design));
     machine.run(
         ("install -d -o nobody /srv/user FOLDER && cp HOST/compose.yml FOLDER"
-                + " && { [ -s FOLDER/password ] || printf tutorial > FOLDER/password; }"
+                + " && { grep -qsx SECRET FOLDER/password || printf SECRET > FOLDER/password; }"
+                    .replace("SECRET", setup.secret)
                 // The former release cannot start without the source of the bind mount.
                 + (setup.release == null ? "" : " && mkdir -p FOLDER/uploads")
                 + " && sync -f /srv")

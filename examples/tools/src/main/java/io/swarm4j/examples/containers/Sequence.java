@@ -139,6 +139,11 @@ final class Sequence {
         changeVersion();
       }
       case MOVED_TAG -> moveTag();
+      case NEW_SECRET -> {
+        endAnyhow();
+        disturbsDatabase = true;
+        setup.secret = "secret-" + ++versions;
+      }
       case FAILED_PULL -> failPull();
       case RENAMED_SERVICE -> {
         endAnyhow();
@@ -368,6 +373,7 @@ final class Sequence {
     }
     witness.checkDatabase();
     witness.checkImage(setup.databaseImage);
+    witness.checkSecret(setup.secret);
     witness.checkWeb(setup.database);
     application.check(started.output(), setup);
   }

@@ -14,6 +14,9 @@ final class Setup {
   String webImage = "localhost/shop/adminer:latest";
   String design = "nette";
 
+  /** The content of the secret. The database keeps the password with which it was created. */
+  String secret = "tutorial";
+
   /** Whether the application gets an empty {@code /tmp} of its own. */
   boolean privateTmp;
 

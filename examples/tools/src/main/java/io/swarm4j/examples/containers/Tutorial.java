@@ -34,6 +34,7 @@ final class Tutorial implements Application {
     String source =
         programs
             .tutorial(setup.release)
+            .replace("\"tutorial\"", "\"" + setup.secret + "\"")
             .replaceAll("\"db(\\.1)?\"", "\"" + setup.database + "$1\"");
     List<String> command =
         programs.command(

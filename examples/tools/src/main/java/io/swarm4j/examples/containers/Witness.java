@@ -179,6 +179,15 @@ final class Witness implements AutoCloseable {
     }
   }
 
+  /** Checks that the database's server reads the current content of its secret. */
+  void checkSecret(String wanted) throws IOException, InterruptedException {
+    String found =
+        machine.run("docker exec " + servers().getFirst() + " cat /run/secrets/password");
+    if (!found.equals(wanted)) {
+      throw new Violation("the database reads the secret " + found + " instead of " + wanted);
+    }
+  }
+
   /** Checks that a client can log in to the database through Adminer's published port. */
   void checkWeb(String database) throws IOException, InterruptedException {
     Machine.Result page =
