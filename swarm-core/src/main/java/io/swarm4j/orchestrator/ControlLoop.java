@@ -129,9 +129,7 @@ public final class ControlLoop implements AutoCloseable {
           if (closed) {
             result.completeExceptionally(new UnavailableException("the swarm is closed"));
           } else if (!leading) {
-            result.completeExceptionally(
-                new UnavailableException(
-                    "this manager does not lead the swarm; send the request to the leader"));
+            result.completeExceptionally(store.notLeading());
           } else {
             requests.add(new Request<>(request, actor, result));
             planTurn();
@@ -156,9 +154,7 @@ public final class ControlLoop implements AutoCloseable {
    */
   public CompletionStage<@Nullable Void> offer(Consumer<Transaction> duty) {
     if (!leading || closed) {
-      return CompletableFuture.failedFuture(
-          new UnavailableException(
-              "this manager does not lead the swarm; send the request to the leader"));
+      return CompletableFuture.failedFuture(store.notLeading());
     }
     Duty accepted = new Duty(duty, new CompletableFuture<>());
     duties.add(accepted);
@@ -458,7 +454,11 @@ public final class ControlLoop implements AutoCloseable {
       if (leading) {
         leading = false;
         endAll();
-        refuseWaiting("this manager no longer leads the swarm");
+        refuseWaiting(
+            store
+                .failure()
+                .map(Failures::message)
+                .orElse("this manager no longer leads the swarm"));
       }
     }
   }

@@ -100,8 +100,7 @@ public interface Log extends AutoCloseable {
 
     /**
      * Reports that the log has failed, for example because its disk is full. No more entries are
-     * delivered until the manager is restarted, or a replicated log resumes and calls {@link
-     * #termBegan}.
+     * delivered until the manager is restarted, or the log resumes and calls {@link #termBegan}.
      *
      * @param why the failure, with a message that says what to do
      */

@@ -208,7 +208,7 @@ public final class Store implements AutoCloseable {
       LOG.debug("the commit failed with this exception", failure);
       List<Pending> tail = dropTail();
       tail.forEach(dropped ->
-          dropped.done.completeExceptionally(new UnavailableException(OUTCOME_UNKNOWN, failure)));
+          dropped.done.completeExceptionally(new UnavailableException(outcomeUnknown(), failure)));
       if (leading) {
         stepDown();
       }
@@ -225,8 +225,8 @@ public final class Store implements AutoCloseable {
   private void loseLeadership() {
     if (leading) {
       List<Pending> tail = dropTail();
-      tail.forEach(
-          dropped -> dropped.done.completeExceptionally(new UnavailableException(OUTCOME_UNKNOWN)));
+      tail.forEach(dropped ->
+          dropped.done.completeExceptionally(new UnavailableException(outcomeUnknown())));
       stepDown();
     }
   }
@@ -236,9 +236,21 @@ public final class Store implements AutoCloseable {
     leadershipListeners.forEach(Leadership::lost);
   }
 
-  private static UnavailableException notLeading() {
-    return new UnavailableException(
-        "this manager does not lead the swarm; send the request to the leader");
+  /**
+   * Returns the error for a write that this manager refuses because it does not lead. The error
+   * names the failure of the log, if there is one. May be called on any thread.
+   */
+  public UnavailableException notLeading() {
+    UnavailableException why = failure;
+    return why == null
+        ? new UnavailableException(
+            "this manager does not lead the swarm; send the request to the leader")
+        : new UnavailableException(Failures.message(why), why);
+  }
+
+  private String outcomeUnknown() {
+    return OUTCOME_UNKNOWN
+        + failure().map(why -> ". The cause is that " + why.getMessage()).orElse("");
   }
 
   private void apply(LogEntry entry) {

@@ -1,12 +1,12 @@
 package io.swarm4j.raft;
 
-import io.swarm4j.raft.internal.ratis.DiskSpace;
 import io.swarm4j.raft.internal.ratis.GroupFolders;
 import io.swarm4j.raft.internal.ratis.VoteFile;
 import io.swarm4j.raft.internal.ratis.VotingFloor;
 import io.swarm4j.store.file.DirectoryLock;
 import io.swarm4j.store.file.StorageException;
 import io.swarm4j.store.internal.DirectorySync;
+import io.swarm4j.store.internal.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,13 +6,13 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.Trouble;
 import io.swarm4j.raft.internal.ratis.Appenders;
-import io.swarm4j.raft.internal.ratis.DiskSpace;
 import io.swarm4j.raft.internal.ratis.Division;
 import io.swarm4j.store.Log.Replica;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.ReplicatedLog;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.DiskSpace;
 import io.swarm4j.store.internal.LogHealth;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.Seal;
@@ -210,7 +210,7 @@ public final class RaftLog implements ReplicatedLog {
           synchronized (this) {
             node = ended;
           }
-          replica.failed(DiskSpace.lost(options.id(), options.directory(), failed));
+          replica.failed(DiskSpace.lost("manager " + options.id(), options.directory(), failed));
           return false;
         }
         replica.failed(RaftFailures.ended(options.id(), failed));

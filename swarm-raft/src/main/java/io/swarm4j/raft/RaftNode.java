@@ -7,7 +7,6 @@ import io.swarm4j.model.internal.Trouble;
 import io.swarm4j.model.internal.Trouble.Cause;
 import io.swarm4j.raft.internal.ratis.Appenders;
 import io.swarm4j.raft.internal.ratis.BindCheck;
-import io.swarm4j.raft.internal.ratis.DiskSpace;
 import io.swarm4j.raft.internal.ratis.DiskWatch;
 import io.swarm4j.raft.internal.ratis.Division;
 import io.swarm4j.raft.internal.ratis.DuplicateAppendFilter;
@@ -33,6 +32,7 @@ import io.swarm4j.raft.internal.ratis.TransportInitializer;
 import io.swarm4j.raft.internal.ratis.VoteFile;
 import io.swarm4j.raft.internal.ratis.VoterFiles;
 import io.swarm4j.store.Log.Replica;
+import io.swarm4j.store.internal.DiskSpace;
 import io.swarm4j.store.internal.LogHealth;
 import io.swarm4j.store.internal.LogStoppedException;
 import io.swarm4j.store.seal.Seal;
@@ -393,7 +393,10 @@ final class RaftNode implements AutoCloseable {
       fail(
           holdsLastCopy
               ? RaftFailures.lastCopy(options, cause)
-              : DiskSpace.lost(options.id(), options.directory(), cause));
+              : Shortages.behind(options.id(), cause)
+                  .filter(_ -> !DiskSpace.isFull(options.directory(), cause))
+                  .orElseGet(
+                      () -> DiskSpace.lost("manager " + options.id(), options.directory(), cause)));
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Confinement;
@@ -115,6 +116,11 @@ final class ScopedAccess {
     @Override
     public StoreCounts counts() {
       return id == null ? whole.counts() : StateAccess.super.counts();
+    }
+
+    @Override
+    public List<UnavailableException> logFailures() {
+      return id == null ? whole.logFailures() : List.of();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.swarm4j.internal;
 
 import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.StoreCounts;
@@ -9,6 +10,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
 import io.swarm4j.write.internal.RequestContext;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -87,6 +89,11 @@ public interface StateAccess {
   /** Returns whether the manager in this process is the leader. */
   default boolean isLeading() {
     return manager().isLeading();
+  }
+
+  /** Returns the failures that keep managers in this process from storing changes. */
+  default List<UnavailableException> logFailures() {
+    return List.of();
   }
 
   /** Returns the activity counters of the store of the manager in this process. */

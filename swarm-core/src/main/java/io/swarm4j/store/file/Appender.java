@@ -146,7 +146,7 @@ final class Appender {
                 directory,
                 cause),
             cause);
-    LOG.error("the log in {} cannot be written and accepts no more records", directory, cause);
+    LOG.error("the log in {} cannot be written", directory, cause);
     List<Entry> lost = new ArrayList<>(batch);
     synchronized (lock) {
       rejection = failure;

@@ -1,5 +1,6 @@
 package io.swarm4j.store.file;
 
+import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.Log;
@@ -8,14 +9,16 @@ import io.swarm4j.store.NewerDataException;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
 import io.swarm4j.store.codec.RecordCodec;
+import io.swarm4j.store.internal.DiskSpace;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.store.seal.SealedState;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
+import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
-import io.swarm4j.time.internal.Callbacks;
+import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.ThreadStarts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +47,9 @@ import org.slf4j.LoggerFactory;
  * written together. Nothing is replicated, so the log survives a restart but not the loss of its
  * disk.
  *
+ * <p>After a full disk has failed a write, the log checks for room every second. It then reads its
+ * files again, delivers the entries that they have gained, and begins a new term.
+ *
  * <p>This class owns the log file and the data keys, and is thread-safe. Commits are delivered on
  * the {@code swarm-log} thread, and snapshots are written on a separate background thread.
  */
@@ -59,6 +66,8 @@ public final class DurableLog implements Log {
   /** Number of bytes written since the last snapshot that triggers the next snapshot. */
   private static final long SNAPSHOT_AFTER = 32L << 20;
 
+  private static final Duration ROOM_POLL = Duration.ofSeconds(1);
+
   private final Path directory;
   private final OpenOptions options;
   private final @Nullable UnlockKey unlockKey;
@@ -68,11 +77,19 @@ public final class DurableLog implements Log {
   private final AtomicBoolean snapshotting = new AtomicBoolean();
   private final ThreadFactory snapshotThreads;
   private @Nullable Keys keys;
-  private @Nullable LogFile file;
+  private volatile @Nullable LogFile file;
   private @Nullable Replica replica;
   private long indexAhead;
-  private long term;
+  private volatile long term;
+  private volatile long delivered;
   private long unsnapshotted;
+
+  /** Guards the following fields, and keeps a reopening apart from the closing. */
+  private final Object recovery = new Object();
+
+  private @Nullable LogFile failedFile;
+  private @Nullable Loop waitingForRoom;
+  private boolean closed;
 
   /**
    * Creates a log for a directory. The directory is not accessed until {@link #open} is called.
@@ -189,6 +206,7 @@ public final class DurableLog implements Log {
     Opened found = opened.opened();
     indexAhead = found.lastIndex() - loader.lastRevision();
     term = Math.max(found.lastTerm(), loader.lastTerm) + 1;
+    delivered = loader.lastRevision();
     file = opened;
     replica = newReplica;
     keys().dropUnusedKeys();
@@ -202,28 +220,115 @@ public final class DurableLog implements Log {
     if (open == null || target == null) {
       return CompletableFuture.failedFuture(
           new UnavailableException("the log in " + directory + " is not open"));
+    } else if (entry.term() < term) {
+      // The entry may build on entries that a failed write has lost.
+      return CompletableFuture.failedFuture(
+          new UnavailableException("the log in " + directory + " has begun a new term"));
     }
     byte[] bytes = keys().seal.seal(codec.encode(LogEntry.class, entry), ENTRY);
     CompletableFuture<Long> written = new CompletableFuture<>();
     // Attach the callback before the record is queued. Otherwise it could run on the caller's
     // thread and be reordered with the callbacks on the writer thread.
     CompletionStage<Void> committed =
-        written.thenAccept(index -> {
-          target.committed(entry);
-          unsnapshotted += bytes.length;
-          if (unsnapshotted > snapshotAfter) {
-            snapshotLater(open, target);
-          }
-        });
-    Callbacks.whenComplete(
-        written,
-        (index, failure) -> {
-          if (failure instanceof StorageException why) {
-            target.failed(why);
-          }
-        });
+        written
+            .whenComplete((_, failure) -> {
+              if (failure instanceof StorageException why) {
+                stopped(open, target, why);
+              }
+            })
+            .thenAccept(index -> {
+              delivered = entry.revision();
+              target.committed(entry);
+              unsnapshotted += bytes.length;
+              if (unsnapshotted > snapshotAfter) {
+                snapshotLater(open, target);
+              }
+            });
     open.append(entry.term(), bytes, written);
     return committed;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Each opening of the log has its own object.
+  private void stopped(LogFile open, Replica target, StorageException why) {
+    synchronized (recovery) {
+      if (closed || open != file || open == failedFile) {
+        return;
+      }
+      failedFile = open;
+      boolean full = DiskSpace.isFull(directory, why);
+      target.failed(full ? DiskSpace.lost("the manager", directory, why) : why);
+      if (full) {
+        waitingForRoom =
+            waitingForRoom == null ? time.newLoop("swarm-log-recovery") : waitingForRoom;
+        resumeLater(waitingForRoom, open, target);
+      }
+    }
+  }
+
+  private void resumeLater(Loop loop, LogFile failed, Replica target) {
+    loop.schedule(
+        ROOM_POLL,
+        () -> {
+          try {
+            if (DiskSpace.hasRoom(directory)) {
+              resume(failed, target);
+              return;
+            }
+          } catch (StorageException stillFull) {
+            LOG.debug("the log in {} cannot be opened yet", directory, stillFull);
+          } catch (SwarmException damaged) {
+            LOG.error("the log in {} cannot be opened again", directory, damaged);
+            target.failed(new UnavailableException(Failures.message(damaged), damaged));
+            return;
+          }
+          resumeLater(loop, failed, target);
+        });
+  }
+
+  private void resume(LogFile failed, Replica target) {
+    synchronized (recovery) {
+      if (closed) {
+        return;
+      }
+      List<LogEntry> unconfirmed = new ArrayList<>();
+      long lastIndex = delivered + indexAhead;
+      LogFile opened =
+          failed.reopen(
+              options,
+              time.newThreads("swarm-log"),
+              new Replay() {
+                @Override
+                public void snapshot(long index, long snapshotTerm, InputStream image) {
+                  // The replica has this state already.
+                }
+
+                @Override
+                public void record(long index, long entryTerm, ByteBuffer payload) {
+                  if (index > lastIndex) {
+                    unconfirmed.add(decode(payload));
+                  }
+                }
+              });
+      term = term + 1;
+      file = opened;
+      if (opened.lastIndex() < lastIndex) {
+        opened.close();
+        throw new CorruptDataException(
+            "The log in "
+                + directory
+                + " has lost confirmed entries while its disk was full; back up the running swarm, and restore it");
+      }
+      delivered = opened.lastIndex() - indexAhead;
+      LOG.info("the disk of {} has room again, so the manager resumes", directory);
+      target.leadershipLost();
+      unconfirmed.forEach(target::committed);
+      target.termBegan(term);
+      target.leadershipGained(term);
+    }
+  }
+
+  private LogEntry decode(ByteBuffer payload) {
+    return codec.decode(LogEntry.class, ByteBuffer.wrap(existingKeys().seal.open(payload, ENTRY)));
   }
 
   private void snapshotLater(LogFile open, Replica source) {
@@ -281,6 +386,14 @@ public final class DurableLog implements Log {
 
   @Override
   public void close() {
+    Loop loop;
+    synchronized (recovery) {
+      closed = true;
+      loop = waitingForRoom;
+    }
+    if (loop != null) {
+      loop.close();
+    }
     LogFile open = file;
     if (open != null) {
       open.close();
@@ -383,8 +496,7 @@ public final class DurableLog implements Log {
 
     @Override
     public void record(long index, long entryTerm, ByteBuffer payload) {
-      LogEntry entry =
-          codec.decode(LogEntry.class, ByteBuffer.wrap(existingKeys().seal.open(payload, ENTRY)));
+      LogEntry entry = decode(payload);
       if (entry.revision() != lastRevision() + 1) {
         throw new CorruptDataException(
             "The log in "

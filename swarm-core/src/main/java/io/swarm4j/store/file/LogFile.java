@@ -31,15 +31,23 @@ public final class LogFile implements AutoCloseable {
   private final Object snapshotLock = new Object();
   private final String directory;
   private final Disk disk;
+  private final Closeable lock;
   private final LogWriter writer;
   private final Appender appender;
   private final Opened opened;
   private long snapshotIndex;
   private boolean closed;
 
-  private LogFile(String directory, Disk disk, LogWriter writer, Appender appender, Opened opened) {
+  private LogFile(
+      String directory,
+      Disk disk,
+      Closeable lock,
+      LogWriter writer,
+      Appender appender,
+      Opened opened) {
     this.directory = directory;
     this.disk = disk;
+    this.lock = lock;
     this.writer = writer;
     this.appender = appender;
     this.opened = opened;
@@ -73,10 +81,7 @@ public final class LogFile implements AutoCloseable {
     try {
       Closeable lock = disk.lock();
       try {
-        LogRecovery recovery = new LogRecovery(disk, options, replay);
-        LogWriter writer = recovery.run();
-        Appender appender = start(directory, writer, lock, threads);
-        return new LogFile(directory, disk, writer, appender, recovery.opened());
+        return recover(directory, disk, lock, new LogRecovery(disk, options, replay), threads);
       } catch (IOException | RuntimeException | Error failed) {
         closeAfter(failed, lock);
         throw failed;
@@ -86,12 +91,31 @@ public final class LogFile implements AutoCloseable {
     }
   }
 
-  private static Appender start(
-      String directory, LogWriter writer, Closeable lock, ThreadFactory threads) {
+  /**
+   * Opens the log again after a write has failed, without releasing the directory in between. The
+   * result replaces this object, which must not be closed then.
+   *
+   * @throws StorageException if the log still cannot be opened
+   */
+  LogFile reopen(OpenOptions options, ThreadFactory threads, Replay replay) {
+    synchronized (snapshotLock) {
+      closed = true;
+    }
+    try {
+      return recover(directory, disk, lock, new LogRecovery(disk, options, replay), threads);
+    } catch (IOException failed) {
+      throw cannotOpen(directory, failed);
+    }
+  }
+
+  private static LogFile recover(
+      String directory, Disk disk, Closeable lock, LogRecovery recovery, ThreadFactory threads)
+      throws IOException {
+    LogWriter writer = recovery.run();
     try {
       Appender appender = new Appender(directory, writer, lock, threads);
       appender.start();
-      return appender;
+      return new LogFile(directory, disk, lock, writer, appender, recovery.opened());
     } catch (RuntimeException | Error failed) {
       closeAfter(failed, writer::abandon);
       throw failed;

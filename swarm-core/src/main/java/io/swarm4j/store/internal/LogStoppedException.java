@@ -5,7 +5,7 @@ import io.swarm4j.model.internal.Trouble;
 import io.swarm4j.model.internal.Trouble.Cause;
 import org.jspecify.annotations.Nullable;
 
-/** Reports that a replicated log has stopped for a known cause. */
+/** Reports that a log has stopped for a known cause. */
 public final class LogStoppedException extends UnavailableException {
   private static final long serialVersionUID = 1L;
 

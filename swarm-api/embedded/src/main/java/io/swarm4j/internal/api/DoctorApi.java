@@ -10,6 +10,7 @@ import io.swarm4j.model.Notice;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
+import io.swarm4j.time.internal.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,12 @@ public record DoctorApi(Host host) implements Doctor {
    */
   private List<Diagnosis> withFindingsOfSwarm(List<Diagnosis> diagnoses, List<Diagnosis> peers) {
     View view = host.known();
-    List<Difference> problems = SwarmFindings.of(Confinement.whole(view));
+    List<Difference> problems =
+        concat(
+            host.state().logFailures().stream()
+                .map(why -> new Difference("the manager's log", "", Failures.message(why), ""))
+                .toList(),
+            SwarmFindings.of(Confinement.whole(view)));
     List<Notice> notices =
         peers.stream()
             .filter(Diagnosis::isHealthy)

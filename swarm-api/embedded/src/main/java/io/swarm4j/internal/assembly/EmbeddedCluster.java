@@ -31,6 +31,7 @@ import io.swarm4j.internal.api.UsageApi;
 import io.swarm4j.internal.faults.FaultInjection;
 import io.swarm4j.internal.faults.NodePower;
 import io.swarm4j.internal.network.EmbeddedNetwork;
+import io.swarm4j.internal.network.PortCheck;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.ContainerSpec;
@@ -379,6 +380,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
                 names);
     agent.tell(finishedRuns);
     agent.countConnectionsOf(all -> takeConnections(id, all));
+    agent.checkPortsWith(new PortCheck(id, agentLoop, this::view, () -> network));
     LocalNode local = new LocalNode(id, node, address, runtime, agent);
     localNodes.put(id, local);
     stopped.remove(node.name());
@@ -525,6 +527,11 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
         own.elections(),
         Map.of(),
         comparisons.differingManagers());
+  }
+
+  @Override
+  public List<UnavailableException> logFailures() {
+    return members.logFailures();
   }
 
   @Override

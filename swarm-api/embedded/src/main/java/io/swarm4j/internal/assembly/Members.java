@@ -6,6 +6,7 @@ import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.dispatcher.LocalManagers;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.faults.FaultInjection;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
@@ -94,6 +95,10 @@ final class Members {
     return (all.size() > 1 || faults != null)
         && leading() < 0
         && all.stream().anyMatch(member -> member.manager().store().failure().isEmpty());
+  }
+
+  List<UnavailableException> logFailures() {
+    return all.stream().flatMap(member -> member.manager().store().failure().stream()).toList();
   }
 
   /**

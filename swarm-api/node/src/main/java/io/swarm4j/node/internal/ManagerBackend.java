@@ -12,6 +12,7 @@ import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.forwarding.LeaderStreams;
 import io.swarm4j.node.internal.rpc.AuditCalls;
 import io.swarm4j.orchestrator.internal.Migrations;
@@ -135,6 +136,11 @@ record ManagerBackend(
         own.elections(),
         forwarder.refusals(),
         part.comparison().differences().size());
+  }
+
+  @Override
+  public List<UnavailableException> logFailures() {
+    return manager().store().failure().stream().toList();
   }
 
   @Override

@@ -204,6 +204,11 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
   }
 
   @Override
+  public List<UnavailableException> logFailures() {
+    return orElse(host -> host.state().logFailures(), List.of());
+  }
+
+  @Override
   public AutoCloseable watch(
       long after, Predicate<Change> filter, Executor executor, ChangeFeed.Listener listener) {
     return begin(

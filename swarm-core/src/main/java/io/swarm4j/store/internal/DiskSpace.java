@@ -1,9 +1,8 @@
-package io.swarm4j.raft.internal.ratis;
+package io.swarm4j.store.internal;
 
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.Trouble;
 import io.swarm4j.model.internal.Trouble.Cause;
-import io.swarm4j.store.internal.LogStoppedException;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,6 +92,8 @@ public final class DiskSpace {
   /**
    * Creates the exception that callers receive after a manager has stopped because it could not
    * write its log.
+   *
+   * @param manager the subject of the message, such as {@code manager m1}
    */
   public static UnavailableException lost(String manager, Path directory, Throwable cause) {
     Throwable root = cause; // Finds the root cause, because it has the operating system's message.
@@ -102,7 +103,7 @@ public final class DiskSpace {
     String problem =
         String.format(
             Locale.ROOT,
-            "manager %s takes no part in the swarm: it cannot write its log in %s (%s). ",
+            "%s takes no part in the swarm: it cannot write its log in %s (%s). ",
             manager,
             directory,
             root.getMessage());
@@ -117,8 +118,6 @@ public final class DiskSpace {
                   Cause.DISK_FULL, problem + "Free some space, and the manager resumes by itself"),
           cause);
     }
-    return Shortages.behind(manager, cause)
-        .orElseGet(() ->
-            new UnavailableException(problem + "Repair the disk, and start the node again", cause));
+    return new UnavailableException(problem + "Repair the disk, and start the node again", cause);
   }
 }
