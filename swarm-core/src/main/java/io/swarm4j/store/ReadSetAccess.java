@@ -8,6 +8,7 @@ import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.store.internal.StoredKind;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,16 @@ final class ReadSetAccess implements ReadSet.Access {
   @Override
   public RequestTable requests(State state, String scope) {
     return ((StateReader) state).objectTables().records().requestsOf(scope);
+  }
+
+  @Override
+  public int requestIds(State state) {
+    return ((StateReader) state).objectTables().records().receipts().requestIds();
+  }
+
+  @Override
+  public Map<String, Integer> requestIdsByScope(State state) {
+    return ((StateReader) state).objectTables().records().receipts().requestIdsByScope();
   }
 
   @Override

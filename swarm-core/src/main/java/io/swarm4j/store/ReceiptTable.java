@@ -12,7 +12,9 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -20,13 +22,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * An immutable table of the {@linkplain ReceiptKinds receipts} of one state.
  *
- * <p>A swarm keeps up to 100,000 receipts and rarely reads one. The table therefore packs each
+ * <p>A swarm keeps 100,000 receipts or more and rarely reads one. The table therefore packs each
  * receipt into one byte array, instead of keeping its seven objects, and unpacks it for every read.
  * The packed form exists only in memory. A receipt that the packed form cannot represent exactly,
  * such as one with a very long name, is kept as it is.
  */
 final class ReceiptTable {
-  static final ReceiptTable EMPTY = new ReceiptTable(PersistentMap.empty());
+  static final ReceiptTable EMPTY =
+      new ReceiptTable(PersistentMap.empty(), PersistentMap.empty(), 0);
 
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
@@ -36,8 +39,28 @@ final class ReceiptTable {
   /** Each value is a byte array or a {@link StoredRecord}. */
   private final PersistentMap<RecordId, Object> byId;
 
-  private ReceiptTable(PersistentMap<RecordId, Object> byId) {
+  /** The number of users' request ids in each scope that has any. */
+  private final PersistentMap<String, Integer> requestIdsByScope;
+
+  private final int requestIds;
+
+  private ReceiptTable(
+      PersistentMap<RecordId, Object> byId,
+      PersistentMap<String, Integer> requestIdsByScope,
+      int requestIds) {
     this.byId = byId;
+    this.requestIdsByScope = requestIdsByScope;
+    this.requestIds = requestIds;
+  }
+
+  int requestIds() {
+    return requestIds;
+  }
+
+  Map<String, Integer> requestIdsByScope() {
+    Map<String, Integer> counts = new HashMap<>();
+    requestIdsByScope.forEach(counts::put);
+    return counts;
   }
 
   boolean isEmpty() {
@@ -85,11 +108,24 @@ final class ReceiptTable {
   ReceiptTable with(StoredRecord receipt) {
     byte[] packed = pack(receipt);
     boolean exact = unpack(receipt.id(), packed).equals(receipt);
-    return new ReceiptTable(byId.put(receipt.id(), exact ? packed : receipt));
+    return changed(byId.put(receipt.id(), exact ? packed : receipt), receipt);
   }
 
-  ReceiptTable without(RecordId id) {
-    return new ReceiptTable(byId.remove(id));
+  ReceiptTable without(StoredRecord receipt) {
+    return changed(byId.remove(receipt.id()), receipt);
+  }
+
+  private ReceiptTable changed(PersistentMap<RecordId, Object> next, StoredRecord receipt) {
+    if (!receipt.kind().equals(ReceiptKinds.OF_REQUESTS)) {
+      return new ReceiptTable(next, requestIdsByScope, requestIds);
+    }
+    int added = next.size() - byId.size();
+    String scope = receipt.scope();
+    int count = Objects.requireNonNullElse(requestIdsByScope.get(scope), 0) + added;
+    return new ReceiptTable(
+        next,
+        count == 0 ? requestIdsByScope.remove(scope) : requestIdsByScope.put(scope, count),
+        requestIds + added);
   }
 
   private static byte[] pack(StoredRecord receipt) {

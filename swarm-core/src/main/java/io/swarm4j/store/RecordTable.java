@@ -105,7 +105,7 @@ record RecordTable(
 
   private RecordTable with(Change change, StoredRecord record) {
     if (ReceiptKinds.includes(record.kind())) {
-      var changed = change.after() == null ? receipts.without(record.id()) : receipts.with(record);
+      var changed = change.after() == null ? receipts.without(record) : receipts.with(record);
       return new RecordTable(byId, changed, byKind, totals, owned, requests);
     }
     Kind kind = new Kind(record.scope(), record.kind());

@@ -68,7 +68,7 @@ class ReceiptTableTest {
     assertThat(table.of("", OF_REQUESTS, table.ids())).containsExactly(USUAL);
     assertThat(table.of("acme", OF_REQUESTS, List.of(new RecordId(1, 2), ofTenant.id())))
         .containsExactly(ofTenant);
-    assertThat(table.without(USUAL.id()).get(USUAL.id())).isNull();
+    assertThat(table.without(USUAL).get(USUAL.id())).isNull();
   }
 
   @Test

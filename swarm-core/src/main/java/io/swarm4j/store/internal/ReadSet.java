@@ -9,6 +9,7 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -47,6 +48,11 @@ public final class ReadSet {
     List<StoreObject> list(State state, StoredKind kind);
 
     RequestTable requests(State state, String scope);
+
+    /** Returns the number of users' request ids in all scopes. */
+    int requestIds(State state);
+
+    Map<String, Integer> requestIdsByScope(State state);
 
     List<Volume> volumesNamed(State state, String name);
 

@@ -2,6 +2,8 @@ package io.swarm4j.store.internal;
 
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.StoredRecord;
+import io.swarm4j.store.State;
+import java.util.Map;
 
 /**
  * The kinds of the records that serve as receipts. A receipt shows that a request has been applied,
@@ -26,5 +28,15 @@ public final class ReceiptKinds {
   /** Returns whether the records of the given kind are receipts. */
   public static boolean includes(String kind) {
     return kind.equals(OF_REQUESTS) || kind.equals(OF_WRITES);
+  }
+
+  /** Returns the number of users' request ids in all scopes, without recording the read. */
+  public static int requestIds(State state) {
+    return ReadSet.access().requestIds(state);
+  }
+
+  /** Returns the number of request ids in each scope that has any, without recording the read. */
+  public static Map<String, Integer> requestIdsByScope(State state) {
+    return ReadSet.access().requestIdsByScope(state);
   }
 }

@@ -80,6 +80,10 @@ final class MemberApplication {
     return switch (words[0]) {
       case "troubles" -> String.join("; ", node.troubles());
       case "leases" -> LEASES.toString();
+      case "write" -> {
+        node.swarm().records("note", Records.Codec.TEXT).put("last", UUID.randomUUID().toString());
+        yield "";
+      }
       case "transact" -> transact(Integer.parseInt(words[1]));
       case "heap" -> String.valueOf(liveHeap());
       // A manager takes a snapshot when the data key changes. There is no call for just a snapshot.

@@ -108,7 +108,7 @@ final class MemberBench {
     cluster.await(
         "a snapshot",
         () -> {
-          member.get("transact 1"); // A snapshot that is due begins with the next write.
+          member.get("write"); // A snapshot that is due begins with the next write.
           return Long.parseLong(member.get("snapshot")) > before[0];
         });
   }

@@ -86,6 +86,7 @@ public final class AdmissionChain implements AutoCloseable {
   private final ClusterVolumes volumes;
 
   private final StoredBytes bytes;
+  private final RequestIdLimit requestIds;
   private final Eligibility eligibility;
 
   /**
@@ -130,6 +131,7 @@ public final class AdmissionChain implements AutoCloseable {
     this.turns = new ReviewQueue(timers);
     this.time = options.time();
     this.volumes = options.placement().volumes();
+    this.requestIds = RequestIdLimit.of(time);
 
     this.bytes =
         new StoredBytes(
@@ -265,6 +267,7 @@ public final class AdmissionChain implements AutoCloseable {
         () -> {
           ScopeQuotas.check(whole, changes, eligibility);
           bytes.check(whole, changes);
+          requestIds.check(whole, changes);
         });
     return result;
   }

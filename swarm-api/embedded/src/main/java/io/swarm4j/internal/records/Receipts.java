@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * Deletes expired and excess transaction receipts. A receipt is the record that a committed
  * transaction stores under its request id, so that a retry is not applied twice.
  *
- * <p>If the swarm has too many receipts, the scope with the most receipts loses its oldest ones. A
- * busy tenant therefore cannot evict the receipts of other tenants.
+ * <p>The receipts of users' request ids always stay for their whole time. If there are too many
+ * other receipts, the scope with the most loses its oldest ones. That is safe, because a retry
+ * which needs such a receipt fails with an unknown outcome.
  */
 public final class Receipts implements Reconciler {
   /**
@@ -120,12 +121,14 @@ public final class Receipts implements Reconciler {
       }
     }
     forget(deleted);
-    if (count > most) {
-      Queue longest = longest();
-      // Deletes the oldest receipts until the limit is met. The limit is exceeded by at most the
-      // number of receipts that this transaction has added, so the deletions fit into the same
-      // transaction.
-      while (count > most && queues.containsKey(longest)) {
+    // The receipts of single writes share the room with request ids, but keep a quarter of it.
+    int requestIds = io.swarm4j.store.internal.ReceiptKinds.requestIds(tx);
+    int room = requestIds + Math.max(most / 4, most - requestIds);
+    if (count > room) {
+      // The limit is exceeded by about the number of receipts that this transaction has added, so
+      // the deletions fit into the same transaction.
+      Queue longest = longestOfWrites();
+      while (longest != null && count > room && queues.containsKey(longest)) {
         deleteOldest(longest, tx);
       }
       RequestReceipts.advanceHorizon(tx, deletedUpTo);
@@ -133,10 +136,12 @@ public final class Receipts implements Reconciler {
     planSweep();
   }
 
-  private Queue longest() {
-    return Collections.max(
-            queues.entrySet(), Comparator.comparingInt(queue -> queue.getValue().size()))
-        .getKey();
+  private @Nullable Queue longestOfWrites() {
+    return queues.entrySet().stream()
+        .filter(queue -> queue.getKey().kind().equals(OF_WRITES))
+        .max(Comparator.comparingInt(queue -> queue.getValue().size()))
+        .map(Map.Entry::getKey)
+        .orElse(null);
   }
 
   private void note(Queue queue, RecordId id) {

@@ -63,11 +63,11 @@ class ReceiptsTest {
   }
 
   private void delete(Transaction tx, String id) {
-    tx.delete(RecordId.of("", Receipts.OF_REQUESTS, id));
+    tx.delete(RecordId.of("", Receipts.OF_WRITES, id));
   }
 
   private void receipts(String... ids) {
-    List.of(ids).forEach(id -> receipt("", Receipts.OF_REQUESTS, id));
+    List.of(ids).forEach(id -> receipt("", Receipts.OF_WRITES, id));
   }
 
   @Test
@@ -76,10 +76,10 @@ class ReceiptsTest {
     write(tx -> List.of("d", "b").forEach(id -> delete(tx, id)));
 
     receipts("f", "g");
-    assertThat(kept("", Receipts.OF_REQUESTS)).containsExactlyInAnyOrder("a", "c", "e", "f", "g");
+    assertThat(kept("", Receipts.OF_WRITES)).containsExactlyInAnyOrder("a", "c", "e", "f", "g");
 
     receipts("h", "i");
-    assertThat(kept("", Receipts.OF_REQUESTS)).containsExactlyInAnyOrder("e", "f", "g", "h", "i");
+    assertThat(kept("", Receipts.OF_WRITES)).containsExactlyInAnyOrder("e", "f", "g", "h", "i");
   }
 
   @Test
@@ -87,19 +87,19 @@ class ReceiptsTest {
     receipts("a", "b", "c", "d", "e");
     write(tx -> {
       delete(tx, "a");
-      tx.put(StoredRecord.of("", Receipts.OF_REQUESTS, "a", Payload.of("other")));
+      tx.put(StoredRecord.of("", Receipts.OF_WRITES, "a", Payload.of("other")));
     });
 
     receipts("f");
 
-    assertThat(kept("", Receipts.OF_REQUESTS)).containsExactlyInAnyOrder("a", "c", "d", "e", "f");
+    assertThat(kept("", Receipts.OF_WRITES)).containsExactlyInAnyOrder("a", "c", "d", "e", "f");
   }
 
   @Test
   void anEvictedIdThatIsUsedAgainCountsAsTheNewest() {
     receipts("a", "b", "c", "d", "e", "f", "a", "g");
 
-    assertThat(kept("", Receipts.OF_REQUESTS)).containsExactlyInAnyOrder("a", "d", "e", "f", "g");
+    assertThat(kept("", Receipts.OF_WRITES)).containsExactlyInAnyOrder("a", "d", "e", "f", "g");
   }
 
   @Test
@@ -116,22 +116,32 @@ class ReceiptsTest {
     next.open();
     time.settle();
 
-    assertThat(next.store().view().records(Receipts.OF_REQUESTS))
+    assertThat(next.store().view().records(Receipts.OF_WRITES))
         .extracting(StoredRecord::name)
         .containsExactlyInAnyOrder("d", "e");
   }
 
   @Test
-  void aBusyScopeLosesItsOwnOldestIdsAndNoneOfAnother() {
+  void aBusyScopeLosesItsOwnOldestReceiptsAndNoneOfAnother() {
     write(tx -> ScopesApi.apply(tx, "busy", ScopeQuota.NONE, new ScopeId(1, 1)));
-    receipt("", Receipts.OF_REQUESTS, "quiet");
+    receipt("", Receipts.OF_WRITES, "quiet");
 
     for (int i = 0; i < 10; i++) {
-      receipt("busy", Receipts.OF_REQUESTS, "r" + i);
+      receipt("busy", Receipts.OF_WRITES, "r" + i);
     }
 
-    assertThat(kept("", Receipts.OF_REQUESTS)).containsExactly("quiet");
-    assertThat(kept("busy", Receipts.OF_REQUESTS))
-        .containsExactlyInAnyOrder("r6", "r7", "r8", "r9");
+    assertThat(kept("", Receipts.OF_WRITES)).containsExactly("quiet");
+    assertThat(kept("busy", Receipts.OF_WRITES)).containsExactlyInAnyOrder("r6", "r7", "r8", "r9");
+  }
+
+  @Test
+  void noRequestIdIsEvicted() {
+    for (int i = 0; i < 20; i++) {
+      receipt("", Receipts.OF_REQUESTS, "id" + i);
+      receipts("write" + i);
+    }
+
+    assertThat(kept("", Receipts.OF_REQUESTS)).hasSize(20);
+    assertThat(kept("", Receipts.OF_WRITES)).containsExactly("write19");
   }
 }

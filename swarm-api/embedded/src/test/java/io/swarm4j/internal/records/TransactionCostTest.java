@@ -37,7 +37,7 @@ class TransactionCostTest {
     assertThat(withMany).isLessThan(2 * withFew);
   }
 
-  /** Measures transactions that each update a record, add a receipt and evict another one. */
+  /** Measures transactions that each update a record and add a receipt. */
   private static long allocatedBytes(String scope, int stored) {
     VirtualTime time = new VirtualTime(1);
     Manager leader =
@@ -69,7 +69,7 @@ class TransactionCostTest {
     long allocated = THREADS.getCurrentThreadAllocatedBytes() - before;
 
     assertThat(leader.store().view().in(scope).records(Receipts.OF_REQUESTS))
-        .hasSize(stored)
+        .hasSize(stored + MEASURED)
         .filteredOn(receipt -> receipt.name().startsWith("measured"))
         .hasSize(MEASURED);
     return allocated;
