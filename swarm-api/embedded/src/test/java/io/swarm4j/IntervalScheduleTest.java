@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
+import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.sim.SimulatedImage;
 import java.time.Duration;
@@ -69,6 +70,39 @@ class IntervalScheduleTest {
     sim.pass(Duration.ofSeconds(80));
 
     assertThat(swarm.jobs().runs("poll")).hasSize(before + 1);
+  }
+
+  @Test
+  void anOutageIsFollowedByItsLastRunAndOneEntryForTheOthers() {
+    swarm.services().create(ServiceSpec.of("backup", "app").withSchedule("30 * * * *"));
+    List<String> managers = List.of("m1", "m2", "m3");
+
+    managers.forEach(manager -> sim.cluster().powerOff(manager, false));
+    sim.pass(Duration.ofHours(5));
+    managers.forEach(manager -> sim.cluster().powerOn(manager));
+    sim.pass(Duration.ofMinutes(2));
+
+    assertThat(swarm.jobs().runs("backup"))
+        .satisfiesExactlyInAnyOrder(
+            run -> assertThat(run.state()).isEqualTo(JobRun.State.COMPLETED),
+            run -> assertThat(run.message()).startsWith("skipped 4 missed runs"));
+  }
+
+  @Test
+  void onlyAChangeOfMoreThanLabelsRunsAFinishedJobAgain() {
+    swarm
+        .services()
+        .create(ServiceSpec.of("migrate", "app").withMode(new ServiceMode.ReplicatedJob(1, 1)));
+    sim.pass(Duration.ofMinutes(1));
+
+    swarm.services().update("migrate", spec -> spec.withLabel("owner", "billing"));
+    sim.pass(Duration.ofMinutes(1));
+    assertThat(swarm.jobs().runs("migrate")).hasSize(1);
+    swarm.services().awaitConverged("migrate", Duration.ofSeconds(1));
+
+    swarm.services().update("migrate", spec -> spec.withEnv("TARGET", "2"));
+    sim.pass(Duration.ofMinutes(1));
+    assertThat(swarm.jobs().runs("migrate")).hasSize(2);
   }
 
   @Test

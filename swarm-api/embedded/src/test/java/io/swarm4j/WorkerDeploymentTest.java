@@ -259,6 +259,43 @@ class WorkerDeploymentTest {
     assertThat(swarm.jobs().runs("report")).noneMatch(run -> run.state() == JobRun.State.COMPLETED);
   }
 
+  @Test
+  void aWorkerMakesUpEveryRunOfALongOutageWithoutDelayingAWait() {
+    Workers.Builder build = report("1", "* * * * *");
+    start(1, build);
+    Instant begin = sim.swarm().time().now().minus(SETTLE);
+    MEMBERS.forEach(member -> sim.cluster().powerOff(member, false));
+    sim.pass(Duration.ofMinutes(350));
+
+    MEMBERS.forEach(member -> powerOn(member, build));
+    sim.pass(SETTLE);
+    swarm.services().awaitConverged("report", Duration.ofSeconds(10));
+    assertThat(reports()).isLessThan(100);
+    assertThat(swarm.services().get("report").job().waiting()).hasSizeBetween(1, 100);
+
+    // The backlog survives another outage.
+    MEMBERS.forEach(member -> sim.cluster().powerOff(member, false));
+    sim.pass(Duration.ofMinutes(30));
+    MEMBERS.forEach(member -> powerOn(member, build));
+    sim.pass(Duration.ofSeconds(20 * 60 + 30));
+
+    assertThat(reports()).isEqualTo(Duration.between(begin, swarm.time().now()).toMinutes());
+    assertThat(swarm.view().records("swarm4j.backlog")).isEmpty();
+  }
+
+  @Test
+  void resumingMakesUpMoreThanAHundredRuns() {
+    start(1, report("1", "* * * * *"));
+    swarm.workers().pause("report");
+    int before = reports();
+    sim.pass(Duration.ofMinutes(250));
+
+    swarm.workers().resumeAndMakeUp("report");
+    sim.pass(Duration.ofMinutes(15));
+
+    assertThat(reports()).isEqualTo(before + 265);
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
   void callsRunOnlyOnCodeThatUnderstandsThemWhileMembersCrashAndChangeBuilds(long seed) {

@@ -6,6 +6,7 @@ import io.swarm4j.agent.Volumes.Held;
 import io.swarm4j.agent.internal.CopyFacts;
 import io.swarm4j.agent.internal.FileRequest;
 import io.swarm4j.agent.internal.VolumeStorage;
+import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.internal.jobs.CallQueue;
 import io.swarm4j.internal.workers.WorkerPauses;
 import io.swarm4j.model.Attachment;
@@ -13,6 +14,7 @@ import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterId;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Network;
@@ -40,6 +42,7 @@ import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.orchestrator.RunBacklog;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.View;
@@ -201,6 +204,15 @@ final class SampleRecords {
         Class.forName(CallQueue.class.getName() + "$Ticket").getDeclaredConstructors()[0];
     ticket.setAccessible(true);
     call(CallQueue.class, "add", tx, job, "3f9a", ticket.newInstance(NOW, "alice", parameters));
+
+    Service hourly = job.withSpec(ServiceSpec.of("Import", "app").withSchedule("0 * * * *"));
+    new RunBacklog(CronCalendar.INSTANCE)
+        .add(
+            tx,
+            hourly,
+            new JobStatus(0, NOW, 0, null, List.of(), List.of()),
+            NOW,
+            NOW.plus(Duration.ofDays(5)));
 
     QueuedRequest.Progress due = QueuedRequest.Progress.dueAt(NOW.plus(Duration.ofHours(1)));
     for (String key : List.of("", "order-1")) {

@@ -70,7 +70,10 @@ public record JobRun(
     TIMED_OUT,
     /** The run was stopped on request, or was replaced by a newer run. */
     CANCELLED,
-    /** The run was due, but did not start because another run was active. */
+    /**
+     * The run was due, but did not start because another run was active, or because it was missed.
+     * One entry stands for all missed runs of an outage.
+     */
     SKIPPED
   }
 

@@ -15,7 +15,7 @@ import java.util.Map;
  * @param zone the id of the time zone in which the expression is evaluated, such as {@code
  *     Europe/Berlin}; null means UTC
  * @param missedRuns how to handle runs that were due while the swarm had no leader; null means
- *     {@link MissedRuns#SKIP}
+ *     {@link MissedRuns#RUN_ONCE}
  * @param concurrency how to handle a run that is due while another run is active; null means {@link
  *     Concurrency#FORBID}
  */
@@ -28,7 +28,7 @@ public record JobSchedule(
     SKIP,
     /** The job runs once to make up for all missed runs. */
     RUN_ONCE,
-    /** The missed runs are executed one after another, up to the most recent 100. */
+    /** The missed runs are executed one after another. */
     RUN_ALL
   }
 
@@ -41,8 +41,8 @@ public record JobSchedule(
     /** The new run starts alongside the active run. */
     ALLOW,
     /**
-     * The new run waits until the earlier runs have finished. It is skipped if 100 runs are already
-     * waiting.
+     * The new run waits until the earlier runs have finished. Unless all missed runs are made up,
+     * it is skipped if 100 runs are already waiting.
      *
      * @since 0.3.0
      */
@@ -67,7 +67,7 @@ public record JobSchedule(
    * @param zone the id of the time zone in which the expression is evaluated, such as {@code
    *     Europe/Berlin}; null means UTC
    * @param missedRuns how to handle runs that were due while the swarm had no leader; null means
-   *     {@link MissedRuns#SKIP}
+   *     {@link MissedRuns#RUN_ONCE}
    * @param concurrency how to handle a run that is due while another run is active; null means
    *     {@link Concurrency#FORBID}
    * @throws InvalidSpecException if the expression is no interval and has neither five nor six
@@ -78,7 +78,7 @@ public record JobSchedule(
       cron = NICKNAMES.getOrDefault(cron.trim().toLowerCase(Locale.ROOT), cron);
     }
     zone = Copies.or(zone, "UTC");
-    missedRuns = Copies.or(missedRuns, MissedRuns.SKIP);
+    missedRuns = Copies.or(missedRuns, MissedRuns.RUN_ONCE);
     concurrency = Copies.or(concurrency, Concurrency.FORBID);
     int fields = cron == null ? 0 : cron.trim().split("\\s+").length;
     Check.of("JobSchedule")
@@ -99,13 +99,13 @@ public record JobSchedule(
   }
 
   /**
-   * {@return a schedule in UTC that skips missed runs and allows one run at a time}
+   * {@return a schedule in UTC that makes up its last missed run and allows one run at a time}
    *
    * @param cron a cron expression such as {@code 30 2 * * *}, or a nickname such as {@code @daily}
    * @throws InvalidSpecException if the expression is no interval and has neither five nor six
    *     fields
    */
   public static JobSchedule of(String cron) {
-    return new JobSchedule(cron, "UTC", MissedRuns.SKIP, Concurrency.FORBID);
+    return new JobSchedule(cron, "UTC", MissedRuns.RUN_ONCE, Concurrency.FORBID);
   }
 }

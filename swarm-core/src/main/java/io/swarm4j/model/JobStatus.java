@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param specVersion the latest version of the job's spec that the orchestrator has processed
  * @param scheduledUpTo the time up to which the schedule has been processed, or null if the job has
  *     no schedule
- * @param waiting the due times of the runs that will start after the active run has finished
+ * @param waiting the due times of the next runs, at most 100, that will start after the active run
+ *     has finished
  * @param runs the most recent runs, newest first
  */
 public record JobStatus(
@@ -34,7 +35,8 @@ public record JobStatus(
    * @param specVersion the latest version of the job's spec that the orchestrator has processed
    * @param scheduledUpTo the time up to which the schedule has been processed, or null if the job
    *     has no schedule
-   * @param waiting the due times of the runs that will start after the active run has finished
+   * @param waiting the due times of the next runs, at most 100, that will start after the active
+   *     run has finished
    * @param runs the most recent runs, newest first
    */
   public JobStatus {

@@ -239,8 +239,8 @@ public record ServiceSpec(
   }
 
   /**
-   * Returns a copy of this spec as a job that runs on a schedule in UTC. Missed runs are skipped,
-   * and runs do not overlap. See {@link #withSchedule(JobSchedule)} for the mode.
+   * Returns a copy of this spec as a job that runs on a schedule in UTC. The last missed run is
+   * made up, and runs do not overlap. See {@link #withSchedule(JobSchedule)} for the mode.
    *
    * @param cron a cron expression such as {@code 30 2 * * *}, or a nickname such as {@code @daily}
    * @return the changed spec

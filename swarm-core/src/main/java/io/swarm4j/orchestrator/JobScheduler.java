@@ -3,6 +3,7 @@ package io.swarm4j.orchestrator;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobSchedule.Concurrency;
+import io.swarm4j.model.JobSchedule.MissedRuns;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
@@ -15,14 +16,14 @@ import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.SwarmClock.Bounds;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts the runs of scheduled jobs when they are due, and stops runs that exceed their deadline.
@@ -42,19 +43,23 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 public final class JobScheduler implements Reconciler {
-  private static final Duration ON_TIME = Duration.ofMinutes(1);
+  private static final Logger LOG = LoggerFactory.getLogger(JobScheduler.class);
 
-  /**
-   * The maximum number of missed or queued runs of a job. The limit prevents a flood of runs after
-   * a long outage.
-   */
-  private static final int MAX_MISSED = 100;
+  /** How late a run may start without counting as missed. */
+  public static final Duration ON_TIME = Duration.ofMinutes(1);
+
+  /** The number of runs that may wait if a schedule queues its runs, but does not make up all. */
+  private static final int MAX_WAITING = 100;
+
+  /** The number of missed runs up to which a message has their exact number. */
+  private static final int MAX_COUNTED = 2000;
 
   private static final Duration CLOCK_CHECK_INTERVAL = Duration.ofSeconds(30);
   private static final Duration MAX_DRIFT = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final JobCalendar calendar;
+  private final RunBacklog backlog;
   private final Map<ServiceId, Timer> alarms = new LinkedHashMap<>();
 
   private boolean checksClock;
@@ -68,6 +73,7 @@ public final class JobScheduler implements Reconciler {
 
   public JobScheduler(JobCalendar calendar) {
     this.calendar = calendar;
+    this.backlog = new RunBacklog(calendar);
   }
 
   @Override
@@ -99,6 +105,7 @@ public final class JobScheduler implements Reconciler {
         }
       } else if (change.before() instanceof Service gone && change.after() == null) {
         cancel(alarms.remove(gone.id()));
+        RunBacklog.dropPeriods(tx, gone);
       } else if (change.after() instanceof Task task && task.iteration() > 0) {
         deadlines.taskChanged(tx, task);
       }
@@ -130,7 +137,17 @@ public final class JobScheduler implements Reconciler {
         due -> due.plus(ON_TIME).isBefore(now) || (last != null && due.isBefore(last));
     JobStatus status = JobWrites.status(tx, worker);
     List<Instant> waiting = status.waiting().stream().filter(missed.negate()).toList();
+    RunBacklog.dropPeriods(tx, worker);
     Service present = tx.put(worker.withJob(status.withSchedule(status.scheduledUpTo(), waiting)));
+    Instant firstMissed = status.waiting().stream().filter(missed).findFirst().orElse(null);
+    if (firstMissed != null) {
+      present =
+          JobWrites.skip(
+              tx,
+              present,
+              firstMissed,
+              "the worker now skips the runs that were missed since " + firstMissed);
+    }
     for (JobRun run : status.active()) {
       boolean received =
           tx.tasksOf(worker.id()).stream()
@@ -148,6 +165,9 @@ public final class JobScheduler implements Reconciler {
     JobStatus status = JobWrites.status(tx, service);
     JobSchedule schedule = service.spec().effectiveJob().schedule();
     boolean queues = schedule != null && schedule.concurrency() == Concurrency.QUEUE;
+    if (!queues) {
+      RunBacklog.dropPeriods(tx, service);
+    }
     return tx.put(
         service.withJob(status.withSchedule(time, queues ? status.waiting() : List.of())));
   }
@@ -223,16 +243,16 @@ public final class JobScheduler implements Reconciler {
   }
 
   /** Starts the oldest queued run of a job, if the job's concurrency limit now allows it. */
-  private static Service startQueuedRun(Transaction tx, Service service) {
-    JobStatus status = JobWrites.status(tx, service);
-    if (status.waiting().isEmpty()
-        || !JobWrites.mayStart(service)
-        || JobWrites.awaitsEnqueuedRun(service)) {
+  private Service startQueuedRun(Transaction tx, Service service) {
+    if (!JobWrites.mayStart(service) || JobWrites.awaitsEnqueuedRun(service)) {
+      return service;
+    }
+    JobStatus status = backlog.refill(tx, service, JobWrites.status(tx, service));
+    if (status.waiting().isEmpty()) {
       return service;
     }
     Instant first = status.waiting().get(0);
-    List<Instant> rest = status.waiting().subList(1, status.waiting().size());
-    Service waiting = tx.put(service.withJob(status.withSchedule(status.scheduledUpTo(), rest)));
+    Service waiting = tx.put(service.withJob(backlog.removeFirst(tx, service, status)));
     return JobWrites.start(tx, waiting, first, Map.of());
   }
 
@@ -257,20 +277,70 @@ public final class JobScheduler implements Reconciler {
       return;
     }
     Instant upTo = Objects.requireNonNullElse(status.scheduledUpTo(), tx.now());
-    List<Instant> dues = dues(schedule, upTo, now);
-    Service present = service;
-    if (!dues.isEmpty()) {
-      Instant last = dues.get(dues.size() - 1);
-      present = tx.put(service.withJob(status.withSchedule(last, status.waiting())));
-      boolean onTime = !last.plus(ON_TIME).isBefore(now);
-      for (Instant due : wanted(schedule, dues, onTime)) {
-        if (!status.waiting().contains(due)
-            && status.runs().stream().noneMatch(run -> due.equals(run.due()))) {
-          present = run(tx, present, schedule, due, onTime && due.equals(last));
-        }
-      }
+    Instant last = calendar.last(schedule, now);
+    check(
+        tx,
+        last == null || !last.isAfter(upTo)
+            ? service
+            : handle(tx, service, schedule, upTo, last, now));
+  }
+
+  /**
+   * Starts, queues or skips the due times after {@code upTo}, of which {@code last} is the latest.
+   */
+  private Service handle(
+      Transaction tx,
+      Service service,
+      JobSchedule schedule,
+      Instant upTo,
+      Instant last,
+      Instant now) {
+    boolean onTime = !last.plus(ON_TIME).isBefore(now);
+    boolean runsLast = onTime || schedule.missedRuns() != MissedRuns.SKIP;
+    // With REPLACE, each missed run would replace the previous one.
+    boolean runsAll =
+        schedule.missedRuns() == MissedRuns.RUN_ALL
+            && schedule.concurrency() != Concurrency.REPLACE;
+    JobStatus status = JobWrites.status(tx, service);
+    status = status.withSchedule(last, status.waiting());
+    Instant before = Objects.requireNonNullElse(calendar.last(schedule, last.minusNanos(1)), upTo);
+    // This is the last due time that is made up as part of a backlog, or skipped.
+    Instant missed = onTime || (runsLast && !runsAll) ? before : last;
+    boolean hasMissed = missed.isAfter(upTo);
+    if (hasMissed && runsAll) {
+      LOG.info(
+          "job {} makes up {}; to skip missed runs, set {}",
+          service.name(),
+          describe(schedule, upTo, missed),
+          WorkerLabels.isWorker(service.spec()) ? "skipMissedRuns" : "MissedRuns.SKIP");
+      status = backlog.add(tx, service, status, upTo, missed);
     }
-    check(tx, present);
+    Service present = startQueuedRun(tx, tx.put(service.withJob(status)));
+    if (hasMissed && !runsAll && !RunBacklog.isKnown(status, missed)) {
+      present = JobWrites.skip(tx, present, missed, "skipped " + describe(schedule, upTo, missed));
+    }
+    return last.equals(missed) || RunBacklog.isKnown(status, last)
+        ? present
+        : run(tx, present, schedule, hasMissed ? missed : upTo, last, onTime);
+  }
+
+  /** Describes the due times after {@code after}, up to and including the due time {@code last}. */
+  private String describe(JobSchedule schedule, Instant after, Instant last) {
+    Instant first = Objects.requireNonNullElse(calendar.next(schedule, after), last);
+    Instant due = first;
+    int count = 1;
+    for (; due.isBefore(last) && count < MAX_COUNTED; count++) {
+      due = Objects.requireNonNullElse(calendar.next(schedule, due), last);
+    }
+    if (count == 1) {
+      return "the missed run that was due at " + last;
+    }
+    double whole = Duration.between(first, last).toSeconds();
+    String number =
+        due.isBefore(last)
+            ? "about " + Math.round(count * whole / Duration.between(first, due).toSeconds())
+            : Integer.toString(count);
+    return number + " missed runs that were due from " + first + " to " + last;
   }
 
   /** Starts the next run of a fixed delay, which can be late but is never missed. */
@@ -281,52 +351,30 @@ public final class JobScheduler implements Reconciler {
         : JobWrites.start(tx, continueFrom(tx, service, due), due, Map.of());
   }
 
-  /**
-   * Returns the due times after {@code upTo} and up to {@code now}, in ascending order. Only the
-   * latest {@link #MAX_MISSED} are returned.
-   */
-  private List<Instant> dues(JobSchedule schedule, Instant upTo, Instant now) {
-    ArrayDeque<Instant> dues = new ArrayDeque<>();
-    Instant due = calendar.last(schedule, now);
-    while (due != null && due.isAfter(upTo) && dues.size() < MAX_MISSED) {
-      dues.addFirst(due);
-      due = calendar.last(schedule, due.minusNanos(1));
-    }
-    return List.copyOf(dues);
-  }
-
-  private static List<Instant> wanted(JobSchedule schedule, List<Instant> dues, boolean onTime) {
-    int last = dues.size() - 1;
-    if (schedule.concurrency() == Concurrency.REPLACE && last > 0) {
-      // Several runs are due, but each run would replace the previous one. Start only the last of
-      // them.
-      return wanted(schedule, dues.subList(last, last + 1), onTime);
-    }
-    return switch (schedule.missedRuns()) {
-      case SKIP -> onTime ? dues.subList(last, last + 1) : List.of();
-      case RUN_ONCE -> dues.subList(last, last + 1);
-      case RUN_ALL -> dues;
-    };
-  }
-
-  private static Service run(
-      Transaction tx, Service service, JobSchedule schedule, Instant due, boolean onTime) {
+  /** Starts, queues or skips a due time that is the first after {@code after}. */
+  private Service run(
+      Transaction tx,
+      Service service,
+      JobSchedule schedule,
+      Instant after,
+      Instant due,
+      boolean onTime) {
     boolean behindRequest = JobWrites.awaitsEnqueuedRun(service);
-    if (JobWrites.mayStart(service) && !behindRequest) {
-      return JobWrites.start(tx, service, due, Map.of());
-    }
     boolean queues = schedule.concurrency() == Concurrency.QUEUE;
     JobStatus status = JobWrites.status(tx, service);
-    if (onTime && !queues && !(behindRequest && status.waiting().isEmpty())) {
+    if (JobWrites.mayStart(service) && !behindRequest) {
+      return JobWrites.start(tx, service, due, Map.of());
+    } else if (onTime && !queues && !(behindRequest && status.waiting().isEmpty())) {
       return JobWrites.skip(tx, service, due, "another run of the job was still active");
-    }
-    if (queues && status.waiting().size() >= MAX_MISSED) {
+    } else if (schedule.missedRuns() != MissedRuns.RUN_ALL
+        && status.waiting().size() >= MAX_WAITING) {
       return JobWrites.skip(
-          tx, service, due, MAX_MISSED + " earlier runs were already queued, which is the maximum");
+          tx,
+          service,
+          due,
+          MAX_WAITING + " earlier runs were already queued, which is the maximum");
     }
-    List<Instant> waiting = new ArrayList<>(status.waiting());
-    waiting.add(due);
-    return tx.put(service.withJob(status.withSchedule(status.scheduledUpTo(), waiting)));
+    return tx.put(service.withJob(backlog.add(tx, service, status, after, due)));
   }
 
   private static void cancel(@Nullable Timer timer) {

@@ -378,8 +378,12 @@ class JobTest {
     log.gain();
     swarm.pass(Duration.ofMinutes(1));
 
-    assertThat(runs(skip)).isEmpty();
-    assertThat(states(once)).containsExactly(JobRun.State.RUNNING);
+    assertThat(runs(skip))
+        .singleElement()
+        .extracting(JobRun::message)
+        .asString()
+        .startsWith("skipped 3 missed runs");
+    assertThat(states(once)).containsExactly(JobRun.State.RUNNING, JobRun.State.SKIPPED);
     assertThat(states(all)).containsExactly(JobRun.State.RUNNING);
     end(all, 0);
     end(all, 0);

@@ -152,7 +152,8 @@ final class ExtensionReader {
 
   private static @Nullable JobSchedule schedule(ComposeFields fields) {
     String zone = fields.text("time_zone", "UTC");
-    MissedRuns missed = fields.map("missed_runs", value -> value.oneOf(MISSED), MissedRuns.SKIP);
+    MissedRuns missed =
+        fields.map("missed_runs", value -> value.oneOf(MISSED), MissedRuns.RUN_ONCE);
     Concurrency concurrency =
         fields.map("concurrency", value -> value.oneOf(CONCURRENCY), Concurrency.FORBID);
     String cron = fields.text("schedule");

@@ -217,7 +217,9 @@ class BeanWorkersTest {
       context.refresh();
 
       assertThat(context.getBean(Workers.class).specs().get(0).job().schedule())
-          .isEqualTo(JobSchedule.of("@daily"));
+          .isEqualTo(
+              new JobSchedule(
+                  "@daily", "UTC", JobSchedule.MissedRuns.SKIP, JobSchedule.Concurrency.FORBID));
     }
   }
 

@@ -66,7 +66,10 @@ public record ScheduleDelay(Duration lag, String cause, List<Task> stuck) {
           since(due, now),
           (count == 1
                   ? "the run that was due at " + due + " waits"
-                  : count + " runs wait, the first since " + due)
+                  : (count >= 100 ? "at least " : "")
+                      + count
+                      + " runs wait, the first since "
+                      + due)
               + ", because "
               + busy
               + "; shorten the runs, set a deadline, or let the schedule skip overlapping runs",

@@ -26,6 +26,7 @@ import io.swarm4j.model.internal.ReleaseLabels;
 import io.swarm4j.model.internal.ScheduleDelay;
 import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.model.internal.WorkerLabels;
+import io.swarm4j.orchestrator.JobScheduler;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.orchestrator.internal.FailedStarts;
 import io.swarm4j.store.Confinement;
@@ -269,6 +270,13 @@ public record Convergences(
           new Convergence.Converged(service, 0));
     }
     String run = "run " + last.iteration();
+    if (isMakingUp(service, job, last)) {
+      return new Verdict(
+          Standing.REACHED,
+          run + " makes up the due time " + last.due(),
+          last.startedAt(),
+          new Convergence.Converged(service, 0));
+    }
     return switch (last.state()) {
       case RUNNING -> underWay(run + " is in progress", last.startedAt());
       case COMPLETED ->
@@ -284,6 +292,15 @@ public record Convergences(
               last.startedAt(),
               new Convergence.JobFailed(service, last, problems(service)));
     };
+  }
+
+  /** Checks whether a declared worker is working through a backlog, which may take any time. */
+  private static boolean isMakingUp(Service service, JobStatus job, JobRun last) {
+    Instant due = last.due();
+    return due != null
+        && last.isActive()
+        && WorkerLabels.isWorker(service.spec())
+        && (!job.waiting().isEmpty() || due.plus(JobScheduler.ON_TIME).isBefore(last.startedAt()));
   }
 
   private String nextRun(Service service) {

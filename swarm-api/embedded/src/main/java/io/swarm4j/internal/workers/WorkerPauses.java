@@ -12,6 +12,7 @@ import io.swarm4j.model.internal.Interval;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.orchestrator.RunBacklog;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
@@ -19,7 +20,6 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.RecordFormat;
 import io.swarm4j.store.internal.RecordKind;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,6 @@ import org.slf4j.LoggerFactory;
 public final class WorkerPauses implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
   private static final String MAKE_UP = "make up";
-  private static final int MAX_WAITING = 100;
 
   /** The time at which each worker was paused, or {@link #MAKE_UP}. */
   private static final RecordKind<String> PAUSES =
@@ -132,13 +131,14 @@ public final class WorkerPauses implements Reconciler {
     JobStatus status = changed.job();
     tx.put(
         since == null && schedule != null && status != null
-            ? changed.withJob(resumed(schedule, status, tx.now(), makeUp))
+            ? changed.withJob(resumed(tx, changed, schedule, status, makeUp))
             : changed);
   }
 
   /** Moves a schedule past the due times of its pause, and queues them if they are made up. */
   private static JobStatus resumed(
-      JobSchedule schedule, JobStatus status, Instant now, boolean makeUp) {
+      Transaction tx, Service worker, JobSchedule schedule, JobStatus status, boolean makeUp) {
+    Instant now = tx.now();
     Instant from = status.scheduledUpTo();
     Instant next = CronCalendar.nextRun(schedule, status, now);
     if (from == null
@@ -147,13 +147,8 @@ public final class WorkerPauses implements Reconciler {
         || (makeUp && Interval.delayOf(schedule) != null)) {
       return status;
     }
-    List<Instant> waiting = new ArrayList<>(status.waiting());
-    Instant due = makeUp ? CronCalendar.INSTANCE.last(schedule, now) : null;
-    while (due != null && due.isAfter(from) && waiting.size() < MAX_WAITING) {
-      waiting.add(status.waiting().size(), due);
-      due = CronCalendar.INSTANCE.last(schedule, due.minusNanos(1));
-    }
-    return status.withSchedule(now, waiting);
+    JobStatus moved = status.withSchedule(now, status.waiting());
+    return makeUp ? new RunBacklog(CronCalendar.INSTANCE).add(tx, worker, moved, from, now) : moved;
   }
 
   @Override
