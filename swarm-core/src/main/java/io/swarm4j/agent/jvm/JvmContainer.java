@@ -178,7 +178,6 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder, O
     entryPoints.add(found.code());
     TaskThreads threads =
         new TaskThreads(
-            runtime.threadGroups().lend(context.scope(), context.service().name()),
             time,
             threadName,
             new TaskCode(entryPoints),

@@ -46,7 +46,7 @@ public final class JvmRuntime implements Runtime {
 
   private final Time time;
   private final RemainingThreads remainingThreads = new RemainingThreads();
-  private final ThreadGroups threadGroups = new ThreadGroups();
+
   private final JvmImages images;
   private final NodeDescription description;
   private final Map<String, HealthCallback> callbacks;
@@ -162,10 +162,6 @@ public final class JvmRuntime implements Runtime {
 
   JvmImages images() {
     return images;
-  }
-
-  ThreadGroups threadGroups() {
-    return threadGroups;
   }
 
   RemainingThreads remainingThreads() {

@@ -132,7 +132,13 @@ final class LiveTask implements JvmTask, StopState {
     this.peers = new Peers(context);
     this.resources = new OwnedResources(context.name());
     this.threads = threads;
-    this.teardown = new Teardown(context.name(), time, threads, resources);
+    this.teardown =
+        new Teardown(
+            context.name(),
+            time,
+            threads,
+            resources,
+            context.service().task().container().effectiveStopGrace());
     this.args = args;
     this.stdio = new TaskStdio(log);
     this.leaseHeld = leaseHeld;
@@ -238,7 +244,7 @@ final class LiveTask implements JvmTask, StopState {
     listeners.serving().complete(null);
     listeners.end();
     stdio.closeOutput();
-    threads.end();
+
     ended.accept(exit);
   }
 

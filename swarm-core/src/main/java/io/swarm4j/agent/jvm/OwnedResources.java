@@ -3,7 +3,9 @@ package io.swarm4j.agent.jvm;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,10 +30,7 @@ final class OwnedResources {
    * immediately.
    */
   void own(AutoCloseable resource) {
-    // The close() of an executor waits for the work instead of
-    // interrupting it.
-    AutoCloseable closing =
-        resource instanceof ExecutorService executor ? new OwnedExecutor(executor) : resource;
+    AutoCloseable closing = withoutWaiting(resource);
     synchronized (this) {
       if (!sealed) {
         owned.add(closing);
@@ -39,6 +38,19 @@ final class OwnedResources {
       }
     }
     close(closing);
+  }
+
+  /** Adapts an executor or an HTTP client, whose own {@code close} waits for its work to end. */
+  private static AutoCloseable withoutWaiting(AutoCloseable resource) {
+    if (resource instanceof ExecutorService executor) {
+      return new OwnedExecutor(executor);
+    }
+    // The class is found by its name, because a runtime image need not have its module.
+    return Stream.<Class<?>>iterate(resource.getClass(), Objects::nonNull, Class::getSuperclass)
+        .filter(type -> type.getName().equals("java.net.http.HttpClient"))
+        .<AutoCloseable>map(client -> () -> client.getMethod("shutdownNow").invoke(resource))
+        .findFirst()
+        .orElse(resource);
   }
 
   /**

@@ -25,7 +25,9 @@ final class TaskThreads {
   /** The tasks whose runtime was closed while their threads were still running. */
   private static final Set<AbandonedTask> ABANDONED = new LinkedHashSet<>();
 
-  private final ThreadGroups.Loan loan;
+  /** The group is no subclass, which would keep the application's class loader in memory. */
+  private final ThreadGroup group = new ThreadGroup("swarm-task");
+
   private final ThreadFactory factory;
   private final ThreadOwnership ownership;
   private final BiConsumer<List<Thread>, List<Thread>> remaining;
@@ -43,22 +45,21 @@ final class TaskThreads {
   private long nanosOfEnded;
 
   /**
-   * Begins to track the threads of a task in an empty thread group.
+   * Begins to track the threads of a task in a new thread group.
    *
    * @param name the name for the threads that the task spawns
    * @param remaining receives the threads that outlive the task, first those of its own executors
    *     and then the others
    */
   TaskThreads(
-      ThreadGroups.Loan loan,
       Time time,
       String name,
       TaskCode code,
       boolean fenced,
       BiConsumer<List<Thread>, List<Thread>> remaining) {
-    this.loan = loan;
-    this.factory = time.newThreads(name, loan.group());
-    this.ownership = new ThreadOwnership(code, fenced, loan.isReused(), this::liveThreads);
+
+    this.factory = time.newThreads(name, group);
+    this.ownership = new ThreadOwnership(code, fenced, this::liveThreads);
     this.remaining = remaining;
   }
 
@@ -106,14 +107,9 @@ final class TaskThreads {
   /** Checks whether the calling thread is one of the task's threads. */
   boolean isCurrent() {
     Thread current = Thread.currentThread();
-    return loan.group().parentOf(current.getThreadGroup())
+    return group.parentOf(current.getThreadGroup())
         && !ThreadOwnership.isSharedByJvm(current)
-        && (isSpawned(current) || !(loan.isPassedOn() || ownership.mayShareCurrentThread()));
-  }
-
-  /** Lets a later task use the thread group, because this task has ended. */
-  void end() {
-    loan.giveBack();
+        && (isSpawned(current) || !ownership.mayShareCurrentThread());
   }
 
   private synchronized boolean isSpawned(Thread thread) {
@@ -197,10 +193,7 @@ final class TaskThreads {
   }
 
   private List<Thread> liveThreads() {
-    if (loan.isPassedOn()) {
-      return List.of();
-    }
-    ThreadGroup group = loan.group();
+
     Thread[] all = new Thread[32];
     int count = group.enumerate(all);
     while (count == all.length) {

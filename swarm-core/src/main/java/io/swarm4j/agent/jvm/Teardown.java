@@ -48,11 +48,12 @@ final class Teardown {
   private final Time time;
   private final TaskThreads threads;
   private final OwnedResources resources;
+  private final Duration grace;
   private final List<Runnable> hooks = new ArrayList<>();
 
   /**
    * The threads that run stop hooks or close resources. They are interrupted only if the task is
-   * killed.
+   * killed, or if they outlast its grace period.
    */
   private final Set<Thread> cleaners = new HashSet<>();
 
@@ -60,7 +61,8 @@ final class Teardown {
   private volatile @Nullable Runnable postponed;
   private boolean hooksTaken;
 
-  Teardown(String task, Time time, TaskThreads threads, OwnedResources resources) {
+  Teardown(String task, Time time, TaskThreads threads, OwnedResources resources, Duration grace) {
+    this.grace = grace;
     this.task = task;
     this.time = time;
     this.threads = threads;
@@ -154,7 +156,8 @@ final class Teardown {
    *     take longer than {@link #TIMEOUT}
    */
   void run(Consumer<String> lingering) throws InterruptedException {
-    MonotonicTime begin = MonotonicTime.now(time);
+    MonotonicTime start = MonotonicTime.now(time);
+    MonotonicTime begin = start;
     // Samples the CPU time of the task's threads now, because the JVM discards it when a thread
     // ends.
     threads.measureUnspawned();
@@ -204,7 +207,8 @@ final class Teardown {
               task,
               thread.getName());
         }
-        if (isCleanupThread(thread) ? killed && late : interrupted.add(thread) || late) {
+        boolean overdue = late && (killed || hasPassed(start, grace));
+        if (isCleanupThread(thread) ? overdue : interrupted.add(thread) || late) {
           thread.interrupt();
         }
       }

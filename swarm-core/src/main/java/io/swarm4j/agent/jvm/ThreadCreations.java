@@ -47,7 +47,7 @@ final class ThreadCreations {
   }
 
   private final TaskCode code;
-  private final int maxDistance;
+
   private final Supplier<List<Thread>> liveThreads;
   private final Creator ownThread = new Creator(true);
   private final Creator otherThread = new Creator(false);
@@ -60,14 +60,7 @@ final class ThreadCreations {
 
   private int pruneAt = 2 * RECENT;
 
-  /**
-   * Creates the records of one task.
-   *
-   * @param sharedGroup whether the application may add threads to the task's group, which leave no
-   *     record. A record then applies only to the thread with the very next id
-   */
-  ThreadCreations(TaskCode code, boolean sharedGroup, Supplier<List<Thread>> liveThreads) {
-    this.maxDistance = sharedGroup ? 1 : MAX_DISTANCE;
+  ThreadCreations(TaskCode code, Supplier<List<Thread>> liveThreads) {
     this.code = code;
     this.liveThreads = liveThreads;
   }
@@ -88,7 +81,7 @@ final class ThreadCreations {
       }
       long key = record.getKey();
       boolean ambiguous =
-          position - key > maxDistance
+          position - key > MAX_DISTANCE
               || records.get(key - 1) == Purpose.POSSIBLY_SHARED
               || live.stream()
                   .anyMatch(other -> position(other) > key && position(other) < position);

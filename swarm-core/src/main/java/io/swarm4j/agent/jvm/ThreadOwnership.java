@@ -23,12 +23,7 @@ import java.util.regex.Pattern;
 final class ThreadOwnership {
   /** The name prefixes of JDK threads that run callbacks for all parts of the program. */
   private static final List<String> SHARED =
-      List.of(
-          "ForkJoinPool.commonPool",
-          "HttpClient-",
-          "CompletableFutureDelayScheduler",
-          "process reaper",
-          "Keep-Alive-");
+      List.of("ForkJoinPool.commonPool", "HttpClient-", "process reaper", "Keep-Alive-");
 
   private static final Pattern UNNAMED = Pattern.compile("(Thread|Timer)-\\d+");
   private static final String POOL = "java.util.concurrent.ThreadPoolExecutor";
@@ -41,11 +36,10 @@ final class ThreadOwnership {
   private final boolean fenced;
   private volatile boolean released;
 
-  ThreadOwnership(
-      TaskCode code, boolean fenced, boolean sharedGroup, Supplier<List<Thread>> liveThreads) {
+  ThreadOwnership(TaskCode code, boolean fenced, Supplier<List<Thread>> liveThreads) {
     this.code = code;
     this.fenced = fenced;
-    this.creations = new ThreadCreations(code, sharedGroup, liveThreads);
+    this.creations = new ThreadCreations(code, liveThreads);
   }
 
   /** Must be called on each spawned thread before it runs the task's code. */
