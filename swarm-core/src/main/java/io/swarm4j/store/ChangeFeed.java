@@ -53,6 +53,10 @@ public final class ChangeFeed implements AutoCloseable {
   private final long maxRetainedBytes;
   private Commit[] ring;
   private long[] weights; // The estimated heap size of each commit in the ring, in bytes.
+
+  /** The revision at which the state was empty. No change precedes it. */
+  private long origin;
+
   private long first = 1; // The oldest retained revision.
   private long last; // The revision of the newest commit in this feed.
   private long retainedBytes; // Estimated heap size of the retained commits, in bytes.
@@ -135,7 +139,7 @@ public final class ChangeFeed implements AutoCloseable {
     }
     Watch watch = new Watch(after, filter, executor, listener);
     synchronized (lock) {
-      if (after + 1 < first) {
+      if (Math.max(after, origin) + 1 < first) {
         throw new ConflictException(
             "changes after revision "
                 + after
@@ -279,6 +283,16 @@ public final class ChangeFeed implements AutoCloseable {
   }
 
   /**
+   * Begins the feed of an empty state, so that a watcher from any earlier revision misses nothing.
+   */
+  void beginAt(long revision) {
+    synchronized (lock) {
+      origin = revision;
+    }
+    restart(revision);
+  }
+
+  /**
    * Discards all retained commits, and calls {@link Listener#lost} for every watcher, even one that
    * has seen all commits. Use this method when future commits do not continue the state that the
    * watchers have seen.
@@ -341,6 +355,7 @@ public final class ChangeFeed implements AutoCloseable {
             scheduled = false;
             return;
           }
+          seen = Math.max(seen, origin);
           next = stale || seen + 1 < first ? null : ring[(int) ((seen + 1) % ring.length)];
         }
         if (next == null) {

@@ -48,9 +48,7 @@ public final class MemoryLog implements Log {
 
   /** Creates a log for a single manager that starts with the given state. */
   public static MemoryLog startingAt(View state) {
-    Group group = new Group();
-    group.start = state;
-    return new MemoryLog(group);
+    return group(1, state).getFirst();
   }
 
   /**
@@ -58,7 +56,13 @@ public final class MemoryLog implements Log {
    * becomes the leader.
    */
   public static List<MemoryLog> group(int managers) {
+    return group(managers, View.EMPTY);
+  }
+
+  /** Creates a {@linkplain #group(int) group} that starts with the given state. */
+  public static List<MemoryLog> group(int managers, View start) {
     Group group = new Group();
+    group.start = start;
     List<MemoryLog> logs = new ArrayList<>();
     for (int i = 0; i < managers; i++) {
       logs.add(new MemoryLog(group));

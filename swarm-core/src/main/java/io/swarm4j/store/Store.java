@@ -348,7 +348,11 @@ public final class Store implements AutoCloseable {
       inOrder(() -> {
         committed = state;
         head = state;
-        feed.restart(state.revision());
+        if (!state.objects().iterator().hasNext()) {
+          feed.beginAt(state.revision());
+        } else {
+          feed.restart(state.revision());
+        }
       });
     }
 

@@ -31,7 +31,7 @@ public record ElectionNotice(Store store, LongConsumer agent, BooleanSupplier aw
 
   @Override
   public void termBegan() {
-    if (store.view().revision() > 0
+    if (!store.view().nodes().isEmpty()
         && (store.view().cluster().spec().failover() != null || awaited.getAsBoolean())) {
       agent.accept(store.term());
     }

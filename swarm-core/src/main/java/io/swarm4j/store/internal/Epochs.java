@@ -8,6 +8,8 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.FormerLeases;
 import io.swarm4j.store.StoredHistory;
 import io.swarm4j.store.View;
+import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Times;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -71,6 +73,18 @@ public final class Epochs {
   public static int lowestRunNumber(long revision) {
     long seconds = (revision - ORIGIN_OF_RUNS) / MICROS_PER_SECOND;
     return seconds < 0 || seconds > Integer.MAX_VALUE / 2 ? 0 : (int) seconds;
+  }
+
+  /**
+   * Returns the empty state with which a swarm in memory begins. Its revision is the number of
+   * microseconds since 2026, so its fencing tokens exceed those of its earlier lives. That number
+   * is too low to count as a restore. A simulation begins at revision 0.
+   */
+  public static View beginInMemory(Time time) {
+    long now = TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, time.now()));
+    return Times.isReal(time) && now > ORIGIN_OF_RUNS
+        ? View.of(now - ORIGIN_OF_RUNS, List.of())
+        : View.EMPTY;
   }
 
   /**

@@ -9,6 +9,7 @@ import io.swarm4j.store.ReplicatedLogs;
 import io.swarm4j.store.View;
 import io.swarm4j.store.file.DurableLog;
 import io.swarm4j.store.file.OpenOptions;
+import io.swarm4j.store.internal.Epochs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,7 +54,8 @@ final class ManagerLogs {
     List<String> managers = options.managers();
     Path directory = options.dataDirectory();
     if (directory == null) {
-      return faults == null ? MemoryLog.group(managers.size()) : faults.logsInMemory();
+      View start = Epochs.beginInMemory(options.time());
+      return faults == null ? MemoryLog.group(managers.size(), start) : faults.logsInMemory(start);
     }
     boolean replicated =
         replication != null

@@ -31,6 +31,7 @@ final class QuorumLogs {
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
   private final Rules rules;
+  private final View start;
   private final Loop loop;
   private final List<String> names;
   private final List<MemberLog> members = new ArrayList<>();
@@ -46,7 +47,8 @@ final class QuorumLogs {
   private record Standing(String id, boolean leader, boolean reachable)
       implements ReplicatedLog.Member {}
 
-  private QuorumLogs(Rules rules, Loop loop, List<String> names) {
+  private QuorumLogs(Rules rules, Loop loop, List<String> names, View start) {
+    this.start = start;
     this.rules = rules;
     this.loop = loop;
     this.names = List.copyOf(names);
@@ -57,8 +59,8 @@ final class QuorumLogs {
    * Returns a log for each of the managers. The manager whose log is opened first becomes the
    * leader.
    */
-  static List<? extends Log> of(Rules rules, Loop loop, List<String> managers) {
-    QuorumLogs group = new QuorumLogs(rules, loop, managers);
+  static List<? extends Log> of(Rules rules, Loop loop, List<String> managers, View start) {
+    QuorumLogs group = new QuorumLogs(rules, loop, managers, start);
     rules.watch(group::advance);
     return List.copyOf(group.members);
   }
@@ -184,7 +186,7 @@ final class QuorumLogs {
     public void open(Replica opened) {
       synchronized (QuorumLogs.this) {
         replica = opened;
-        opened.restore(View.EMPTY);
+        opened.restore(start);
         if (term == 0) {
           lead(this);
         }
