@@ -54,7 +54,7 @@ class Work {
     }
   }
 
-  @Cron(value = "${shop.report:0 30 2 * * *}", name = "report")
+  @Cron(value = "${shop.report:0 30 2 * * *}", zone = "UTC", name = "report")
   void report(Call call) {
     LOG.info("report of {} with key {}", call.due().orElseGet(Instant::now), call.uniqueKey());
     if (printerOffline) {

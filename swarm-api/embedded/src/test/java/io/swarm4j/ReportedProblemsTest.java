@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.JobPolicy;
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.ScopeQuota;
@@ -56,7 +57,7 @@ class ReportedProblemsTest {
   @Test
   void eachWayToDeployLogsEachWarningOnce(@TempDir Path folder) throws IOException {
     String text =
-        "services: {web: {image: app, container_name: web, deploy: {labels: {swarm4j.x: y}}}}";
+        "services: {web: {image: app, container_name: web, deploy: {placement: {constraints: [node.colour==red]}}}}";
     Path file = Files.writeString(folder.resolve("shop.yml"), text);
     Stacks stacks = swarm.stacks();
     stacks.deployText("services: {web: {image: app}}", ComposeOptions.of("update"));
@@ -86,13 +87,17 @@ class ReportedProblemsTest {
   void aRequestThatRunsAgainAfterAHookLogsItsWarningOnce() {
     try (SimulatedSwarm hooked = SimulatedSwarm.builder().admission(request -> {}).start()) {
       Services services = hooked.swarm().services();
-      services.create(ServiceSpec.of("a", "app").withLabel("swarm4j.created", ""));
-      services.apply(ServiceSpec.of("b", "app").withLabel("swarm4j.applied", ""));
-      services.update("a", spec -> spec.withLabel("swarm4j.updated", ""));
+      services.create(withRelativeMount(ServiceSpec.of("a", "app"), "created"));
+      services.apply(withRelativeMount(ServiceSpec.of("b", "app"), "applied"));
+      services.update("a", spec -> withRelativeMount(spec, "updated"));
     }
 
-    assertThat(List.of("swarm4j.created", "swarm4j.applied", "swarm4j.updated"))
-        .allSatisfy(label -> assertThat(logged(label)).hasSize(1));
+    assertThat(List.of("target created", "target applied", "target updated"))
+        .allSatisfy(text -> assertThat(logged(text)).hasSize(1));
+  }
+
+  private static ServiceSpec withRelativeMount(ServiceSpec spec, String target) {
+    return spec.withMount(Mount.volume(target, target));
   }
 
   @Test

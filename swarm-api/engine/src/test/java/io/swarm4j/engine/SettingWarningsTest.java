@@ -35,7 +35,7 @@ class SettingWarningsTest {
     logger.addAppender(log);
     String json =
         """
-        {"Name": "logged", "Colour": "red", "Labels": {"swarm4j.colour": "red"},
+        {"Name": "logged", "Colour": "red", "Size": 3,
          "TaskTemplate": {"ContainerSpec": {"Image": "app"}}}\
         """;
     JsonNode warnings;

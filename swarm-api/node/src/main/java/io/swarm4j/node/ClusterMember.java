@@ -182,9 +182,6 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
             ? null
             : Advertised.address(settled, listen.port()).toString();
     file = new FormationFile(settings.directory());
-    secrets.stream()
-        .flatMap(each -> ClusterSecret.warning(each).stream())
-        .forEach(warning -> LOG.warn("the cluster's secret {}", warning));
     Time time = settings.time();
     String name = "swarm-" + settings.hostname() + "-cluster";
     try {

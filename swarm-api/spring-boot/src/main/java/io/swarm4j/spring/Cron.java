@@ -46,7 +46,7 @@ public @interface Cron {
   /**
    * The time zone of the schedule, which may be a property placeholder. The default is UTC rather
    * than the machine's zone, because all members of the cluster must use the same zone. The start
-   * warns if no zone is set and the zone of the JVM would give other due times.
+   * fails if no zone is set and the zone of the JVM would give other due times.
    *
    * @return the id of the time zone, or an empty string for UTC
    */

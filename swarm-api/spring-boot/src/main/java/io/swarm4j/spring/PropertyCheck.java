@@ -4,13 +4,12 @@ import io.swarm4j.model.internal.NameSuggestions;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +17,6 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
-import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -53,22 +51,23 @@ final class PropertyCheck {
 
   private final Environment environment;
   private final Map<String, Unread> unread = new LinkedHashMap<>();
-  private final Set<Unread> misplacedMembers = new LinkedHashSet<>();
 
   /**
    * A property that has no effect because nothing reads it.
    *
    * @param meant the closest valid name without the prefix {@code swarm4j.}, or null if no name is
    *     close
-   * @param fromSystem whether the property comes from an environment variable or a system property,
-   *     which may be meant for other programs
+   * @param ours whether the property is certainly meant for Swarm4J, and not for the application or
+   *     another program
    */
-  private record Unread(String name, @Nullable String meant, boolean fromSystem) {
+  private record Unread(String name, @Nullable String meant, boolean ours) {
     @Override
     public String toString() {
       return "unknown property "
           + name
-          + (meant == null ? "" : "; did you mean " + ROOT + "." + meant + "?");
+          + (meant == null
+              ? "; give a property of your own another prefix"
+              : "; did you mean " + ROOT + "." + meant + "?");
     }
   }
 
@@ -87,10 +86,6 @@ final class PropertyCheck {
           Unread found = check(name, variables, variables || system);
           if (found != null) {
             unread.putIfAbsent(found.name, found);
-            boolean ours = found.name.matches("(spring\\.(.*\\.)?)?" + ROOT + "\\..*");
-            if (ours && namesOtherMembers(found, name, source, environment)) {
-              misplacedMembers.add(found);
-            }
           }
         }
       }
@@ -123,13 +118,14 @@ final class PropertyCheck {
     }
     Optional<String> meant =
         SWITCHES.contains(key) ? Optional.of("run-workers") : NameSuggestions.setting(key, KNOWN);
+    boolean ours = !fromSystem || meant.isPresent();
     if (meant.isEmpty() && key.contains(".")) {
       // Searches for a similar known property again, without the first segment of the key. The user
       // may have nested the property one level too deep.
       meant = NameSuggestions.setting(key.substring(key.indexOf('.') + 1), KNOWN);
     }
     return meant.isPresent() || !fromSystem
-        ? new Unread(String.join(".", words), meant.orElse(null), fromSystem)
+        ? new Unread(String.join(".", words), meant.orElse(null), ours)
         : null;
   }
 
@@ -148,31 +144,11 @@ final class PropertyCheck {
         return KNOWN.stream()
             .filter(known -> !bound && known.startsWith(CLUSTER) && binds(key, known, fromSystem))
             .findFirst()
-            .map(known -> new Unread(String.join(".", words), known, fromSystem))
+            .map(known -> new Unread(String.join(".", words), known, false))
             .orElse(null);
       }
     }
     return null;
-  }
-
-  /**
-   * Checks whether a misspelled property was meant to identify the other members of the cluster.
-   * This is the case if its value is a DNS name, or a list of at least two addresses. A list with
-   * only one member does not count, because ignoring that list does no harm.
-   */
-  private static boolean namesOtherMembers(
-      Unread found,
-      ConfigurationPropertyName name,
-      ConfigurationPropertySource source,
-      Environment environment) {
-    boolean list = "cluster.members".equals(found.meant);
-    boolean dns = "cluster.dns-name".equals(found.meant) && found.name.contains("dns");
-    ConfigurationProperty property = list || dns ? source.getConfigurationProperty(name) : null;
-    if (property == null) {
-      return false;
-    }
-    String value = environment.resolvePlaceholders(property.getValue().toString());
-    return dns ? !value.isBlank() : value.contains(",") || name.toString().endsWith("[1]");
   }
 
   /**
@@ -184,60 +160,41 @@ final class PropertyCheck {
         || (variable && key.equals(known.replace('-', '.')));
   }
 
-  /**
-   * Fails the start if there is an unknown property under {@code swarm4j.cluster}, because such a
-   * mistake could leave a member running outside its cluster.
-   */
-  void rejectUnknownClusterProperties() {
-    refuse(
-        unread.values().stream()
-            .filter(each -> !each.fromSystem && each.name.startsWith(ROOT + "." + CLUSTER)),
-        "");
-  }
-
-  /**
-   * Throws if a misspelt or misplaced property lists other cluster members. This method is called
-   * before a standalone swarm starts. Such a property shows that the application was meant to join
-   * a cluster instead.
-   */
-  void rejectMisplacedMembers() {
-    refuse(
-        misplacedMembers.stream().filter(each -> !each.name.startsWith(ROOT + "." + CLUSTER)),
-        " As it is, each copy of the application would be a swarm of its own, and run all singletons.");
-  }
-
-  private static void refuse(Stream<Unread> properties, String consequence) {
-    List<String> faults = properties.map(Unread::toString).toList();
+  /** Fails the start if a property of Swarm4J is unknown, or has a placeholder without a value. */
+  void reject() {
+    List<String> faults = new ArrayList<>();
+    unread.values().stream().filter(Unread::ours).map(Unread::toString).forEach(faults::add);
+    // A former secret may stay in that list until the cluster has replaced it.
+    KNOWN.stream()
+        .filter(name -> !name.endsWith("accepted-secrets"))
+        .forEach(name -> unsetVariable(ROOT + "." + name).ifPresent(faults::add));
     if (!faults.isEmpty()) {
-      throw new IllegalStateException(String.join("\n", faults) + consequence);
+      throw new IllegalStateException(String.join("\n", faults));
     }
   }
 
-  /**
-   * Logs a warning for each unknown property. These are not errors, because the application may use
-   * such properties itself, for example in placeholders.
-   */
+  /** Logs a warning for each property that resembles one of Swarm4J, but may belong to others. */
   void warn() {
     unread.values().forEach(each -> LoggerFactory.getLogger(PropertyCheck.class).warn("{}", each));
-    KNOWN.forEach(name -> warnOfUnsetVariable(ROOT + "." + name));
   }
 
-  /** Warns of a placeholder without a value, which Spring Boot binds as literal text. */
-  private void warnOfUnsetVariable(String property) {
+  /** Describes a placeholder without a value, which Spring Boot binds as literal text. */
+  private Optional<String> unsetVariable(String property) {
     String value =
         Binder.get(environment)
             .bind(property, Bindable.of(String.class), new IgnoreErrorsBindHandler())
             .orElse("");
-    Matcher placeholder = PLACEHOLDER.matcher(value);
-    if (placeholder.find()) {
-      // A part of a real secret could look like a placeholder.
-      boolean hidden = property.contains("secret") && !placeholder.group().equals(value);
-      LoggerFactory.getLogger(PropertyCheck.class)
-          .warn(
-              "{} contains {} as literal text, because that variable is not set; set the variable,"
-                  + " or give the placeholder a default",
-              property,
-              hidden ? "a placeholder" : placeholder.group());
-    }
+    return PLACEHOLDER
+        .matcher(value)
+        .results()
+        .findFirst()
+        .map(MatchResult::group)
+        // A part of a real secret could look like a placeholder.
+        .map(found -> property.contains("secret") && !found.equals(value) ? "a placeholder" : found)
+        .map(found ->
+            property
+                + " contains "
+                + found
+                + " as literal text, because that variable is not set; set the variable, or give the placeholder a default");
   }
 }

@@ -110,7 +110,7 @@ class SwarmClusterAutoConfiguration {
       ListableBeanFactory beans,
       BeanWorkers lifecycle,
       ObjectProvider<Consumer<SwarmNodeBuilder>> customizers) {
-    new PropertyCheck(beans.getBean(Environment.class)).rejectUnknownClusterProperties();
+    new PropertyCheck(beans.getBean(Environment.class)).reject();
     check(swarm, cluster);
     if (beans.getBeanNamesForType(SwarmCustomizer.class).length > 0) {
       LoggerFactory.getLogger(SwarmClusterAutoConfiguration.class)

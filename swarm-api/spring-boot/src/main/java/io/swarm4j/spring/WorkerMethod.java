@@ -5,15 +5,21 @@ import io.swarm4j.Lease;
 import io.swarm4j.Shard;
 import io.swarm4j.Workers;
 import io.swarm4j.agent.internal.CodeAdapter;
+import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.internal.workers.WorkerSpecs;
 import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.time.RealTime;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -198,7 +204,7 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
             zone(zone.isEmpty() ? "UTC" : zone),
             new AsCode<>());
         if (zone.isEmpty()) {
-          WorkerWarnings.checkDefaultZone(toString(), resolve(cron.value()));
+          requireSameInLocalZone(JobSchedule.of(resolve(cron.value())));
         }
         if (cron.skipMissedRuns()) {
           builder.skipMissedRuns(name(cron.name()));
@@ -248,6 +254,36 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
     } catch (DateTimeException unknown) {
       throw new DateTimeException(
           unknown.getMessage() + "; write a zone such as UTC or Europe/Berlin", unknown);
+    }
+  }
+
+  /** Refuses a schedule without a zone that is due at other times than with {@code @Scheduled}. */
+  private static void requireSameInLocalZone(JobSchedule schedule) {
+    ZoneId local = ZoneId.systemDefault();
+    Instant year =
+        new RealTime()
+            .now()
+            .atZone(ZoneOffset.UTC)
+            .toLocalDate()
+            .withDayOfYear(1)
+            .atStartOfDay()
+            .toInstant(ZoneOffset.UTC);
+    // An interval does not depend on the zone.
+    for (int hour = 0; hour < 7 * 24 && !schedule.cron().startsWith("@"); hour++) {
+      for (Instant week : List.of(year, year.plus(Duration.ofDays(182)))) {
+        Instant at = week.plus(Duration.ofHours(hour));
+        int offset = local.getRules().getOffset(at).getTotalSeconds();
+        Instant shifted = CronCalendar.INSTANCE.next(schedule, at.plusSeconds(offset));
+        if (shifted != null
+            && !shifted.minusSeconds(offset).equals(CronCalendar.INSTANCE.next(schedule, at))) {
+          throw new IllegalArgumentException(
+              "the schedule '"
+                  + schedule.cron()
+                  + "' has no zone, and this JVM is not in UTC; set zone = \""
+                  + local
+                  + "\" for the times of @Scheduled, or zone = \"UTC\"");
+        }
+      }
     }
   }
 

@@ -2,15 +2,8 @@ package io.swarm4j.spring;
 
 import io.swarm4j.Lease;
 import io.swarm4j.Workers;
-import io.swarm4j.internal.admission.CronCalendar;
-import io.swarm4j.model.JobSchedule;
-import io.swarm4j.time.RealTime;
 import java.lang.reflect.Method;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneId;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -84,28 +77,6 @@ final class WorkerWarnings {
           result,
           loss);
     }
-  }
-
-  /** Warns if a schedule without a zone is due at other times than with {@code @Scheduled}. */
-  static void checkDefaultZone(String method, String cron) {
-    ZoneId local = ZoneId.systemDefault();
-    Instant now = new RealTime().now();
-    if (Stream.of(now, now.plus(Duration.ofDays(182))).anyMatch(at -> differs(cron, local, at))) {
-      LOG.warn(
-          "{} runs in UTC, but @Scheduled would use this JVM's zone; set zone = \"{}\" or zone ="
-              + " \"UTC\" in the annotation",
-          method,
-          local);
-    }
-  }
-
-  private static boolean differs(String cron, ZoneId local, Instant at) {
-    JobSchedule schedule = JobSchedule.of(cron);
-    int offset = local.getRules().getOffset(at).getTotalSeconds();
-    Instant shifted = CronCalendar.INSTANCE.next(schedule, at.plusSeconds(offset));
-    return !schedule.cron().startsWith("@") // An interval does not depend on the zone.
-        && shifted != null
-        && !Objects.equals(CronCalendar.INSTANCE.next(schedule, at), shifted.minusSeconds(offset));
   }
 
   /** Warns if the application has beans that start after the workers' lifecycle phase. */

@@ -150,7 +150,9 @@ class SwarmClusterAutoConfigurationTest {
         "swarm4j.cluster.data-directory=/a|did you mean swarm4j.data-directory?",
         "swarm4j.cluster.dns-name=localhost|swarm4j.cluster.expected",
         "swarm4j.cluster.secret=too short|at least 16 characters",
-        "swarm4j.cluster.secret=${A_VARIABLE_THAT_IS_NOT_SET}|unresolved placeholder",
+        "swarm4j.cluster.secret=${A_VARIABLE_THAT_IS_NOT_SET}|that variable is not set",
+        "swarm4j.cluster.secret=/run/secrets/cluster-secret|a file name",
+        "swarm4j.cluster.secret=$THE_SECRET_OF_THE_CLUSTER|was not expanded",
         "swarm4j.cluster.id=shop|swarm4j.cluster.id:",
         "swarm4j.cluster.id=too short|swarm4j.cluster.id",
         "swarm4j.cluster.advertise=a b|swarm4j.cluster.advertise",
@@ -188,30 +190,29 @@ class SwarmClusterAutoConfigurationTest {
   void otherMembersInTheWrongPlaceFailTheStart(String wrong, String meant) {
     assertThatThrownBy(() -> start(wrong))
         .rootCause()
+        .hasMessageContaining("did you mean swarm4j.cluster." + meant + "?");
+  }
+
+  @Test
+  void unknownPropertiesAreRefusedWithoutTheirValues() {
+    assertThatThrownBy(() ->
+            start(
+                "swarm4j.worker=2", "swarm4j.secret=" + SECRET, "swarm4j.publishOnLocalhost=false"))
+        .rootCause()
         .hasMessageContainingAll(
-            "did you mean swarm4j.cluster." + meant + "?", "a swarm of its own");
+            "swarm4j.worker; did you mean swarm4j.workers?",
+            "swarm4j.secret; did you mean swarm4j.cluster.secret?")
+        .hasMessageNotContainingAny(SECRET, "swarm4j.publish");
   }
 
   @Test
   @ExtendWith(OutputCaptureExtension.class)
-  void otherUnknownPropertiesAreWarnedOfWithoutTheirValues(CapturedOutput log) {
-    start(
-            "swarm4j.worker=2",
-            "swarm4j.secret=" + SECRET,
-            "swarm4j.members=a",
-            "server.swarm4j.cluster.members=a,b,c",
-            "swarm.cluster.dns-name=shop",
-            "swarm.name=of another library",
-            "swarm4j.publishOnLocalhost=false")
-        .close();
+  void aSimilarPropertyThatMayBelongToOthersCausesOnlyAWarning(CapturedOutput log) {
+    start("swarm.cluster.dns-name=shop", "swarm.name=of another library").close();
 
     assertThat(log.getAll())
-        .contains(
-            "swarm4j.worker; did you mean swarm4j.workers?",
-            "server.swarm4j.cluster.members; did you mean swarm4j.cluster.members?",
-            "swarm.cluster.dns-name; did you mean swarm4j.cluster.dns-name?",
-            "swarm4j.secret; did you mean swarm4j.cluster.secret?")
-        .doesNotContain(SECRET, "unknown property swarm4j.publish", "swarm.name");
+        .contains("swarm.cluster.dns-name; did you mean swarm4j.cluster.dns-name?")
+        .doesNotContain("swarm.name");
   }
 
   @ParameterizedTest

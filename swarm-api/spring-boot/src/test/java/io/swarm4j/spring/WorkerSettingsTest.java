@@ -110,11 +110,8 @@ class WorkerSettingsTest {
     @Cron("0 0 0 31 2 *")
     void never() {}
 
-    @Cron("0 30 2 * * *")
-    void nightly() {}
-
     @Cron(value = "0 30 2 * * *", zone = "UTC")
-    void deliberate() {}
+    void nightly() {}
 
     @Cron("0 */5 * * * *")
     void frequent() {}
@@ -124,7 +121,7 @@ class WorkerSettingsTest {
   void eachSilentMistakeGetsOneWarningWithItsRemedy(CapturedOutput log) throws Exception {
     TimeZone zone = TimeZone.getDefault();
     TimeZone.setDefault(TimeZone.getTimeZone("Europe/Berlin"));
-    try (var context = start(Mistakes.class, "swarm4j.enabled=false")) {
+    try (var context = start(Mistakes.class)) {
       context.getBean(Mistakes.class).migrations.await();
       context.getBean(Mistakes.class).pool.shutdown();
     } finally {
@@ -134,20 +131,43 @@ class WorkerSettingsTest {
     assertThat(log.getAll())
         .containsPattern("Mistakes.relay .* import io.swarm4j.spring.Singleton")
         .containsPattern("worker never: .* is never due")
-        .containsPattern("Mistakes.nightly .* set zone = .Europe/Berlin")
         .containsPattern("nightly.* set swarm4j.data-directory")
         .containsPattern("migration.* set swarm4j.await-ready=true")
-        .contains("swarm4j.enabled; did you mean swarm4j.run-workers?")
-        .containsOnlyOnce("runs in UTC")
         .containsOnlyOnce("worker migrate.1 has returned")
         .containsOnlyOnce("the threads [mail]");
   }
 
-  @Test
-  void anUnsetVariableIsNamed(CapturedOutput log, @TempDir Path root) {
-    start(Shop.class, "swarm4j.data-directory=" + root + "/member-${NO_MEMBER}").close();
+  static class Zoneless {
+    @Cron("0 30 2 * * *")
+    void nightly() {}
+  }
 
-    assertThat(log).contains("swarm4j.data-directory contains ${NO_MEMBER} as literal text");
+  @Test
+  void aScheduleWithoutAZoneIsRefusedOutsideUtc() {
+    TimeZone zone = TimeZone.getDefault();
+    try {
+      TimeZone.setDefault(TimeZone.getTimeZone("Europe/Berlin"));
+      assertThatThrownBy(() -> start(Zoneless.class))
+          .hasMessageContainingAll("Zoneless.nightly", "zone = \"Europe/Berlin\"");
+      TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
+      start(Zoneless.class).close();
+    } finally {
+      TimeZone.setDefault(zone);
+    }
+  }
+
+  @Test
+  void anUnknownPropertyIsRefusedWithTheLikelyName() {
+    assertThatThrownBy(() -> start(Shop.class, "swarm4j.enabled=false"))
+        .hasMessageContaining("swarm4j.enabled; did you mean swarm4j.run-workers?");
+  }
+
+  @Test
+  void anUnsetVariableIsRefusedBeforeAnythingIsStored(@TempDir Path root) {
+    assertThatThrownBy(
+            () -> start(Shop.class, "swarm4j.data-directory=" + root + "/member-${NO_MEMBER}"))
+        .hasMessageContaining("swarm4j.data-directory contains ${NO_MEMBER} as literal text");
+    assertThat(root).isEmptyDirectory();
   }
 
   static class SameName extends Shop {

@@ -1,6 +1,5 @@
 package io.swarm4j.internal.admission;
 
-import io.swarm4j.internal.LabelWarnings;
 import io.swarm4j.internal.RequestWarnings;
 import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Mount;
@@ -70,7 +69,7 @@ public final class ReferenceWarnings {
         warnings.add(spec.name() + ": no node satisfies " + constraint + ", since " + misnomer);
       }
     }
-    warnings.addAll(LabelWarnings.of(spec));
+
     warnings.addAll(ofSettings(state, spec));
     return warnings;
   }

@@ -1,6 +1,5 @@
 package io.swarm4j.internal.admission;
 
-import io.swarm4j.internal.LabelWarnings;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.ContainerSpec;
@@ -19,6 +18,7 @@ import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NodeLabels;
 import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.Service.SpecRevision;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
@@ -43,6 +43,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,7 +128,7 @@ public final class SpecValidator {
     requireChangeable(service, spec);
     // The deployment of a stack logs the warnings of all its services itself.
     if (together.isEmpty()) {
-      LabelWarnings.log(service.spec(), spec);
+
       ReferenceWarnings.logNewSettings(state, service.spec(), spec);
     }
     return spec;
@@ -202,6 +203,7 @@ public final class SpecValidator {
         "labels." + NetworkLookup.ROUTER_LABEL,
         routes,
         "true or false");
+    LabelCheck.service(check, spec, storedSpecs(self, before));
     FenceCheck.check(check, spec);
     dependencies(spec, check);
     ReleaseCheck.check(check, spec, before, this::specNamed, together.isEmpty());
@@ -209,6 +211,13 @@ public final class SpecValidator {
     mounts(spec, before, check);
     new QuotaCheck(state, together.values(), eligibility).check(check, spec, before);
     return check;
+  }
+
+  private List<ServiceSpec> storedSpecs(@Nullable ServiceId self, @Nullable ServiceSpec before) {
+    Service service = self == null || before == null ? null : state.service(self);
+    Stream<ServiceSpec> earlier =
+        service == null ? Stream.empty() : service.history().stream().map(SpecRevision::spec);
+    return Stream.concat(Stream.ofNullable(before), earlier).toList();
   }
 
   /**
@@ -414,7 +423,7 @@ public final class SpecValidator {
    * @param surroundings the constraints of the hosts and data planes
    */
   public static void newNetwork(State state, NetworkSpec spec, NetworkSurroundings surroundings) {
-    LabelWarnings.log("network", spec.name(), spec.labels());
+    LabelCheck.network(spec.labels());
     Network taken = state.networkNamed(spec.name());
     if (taken != null) {
       throw new ConflictException(

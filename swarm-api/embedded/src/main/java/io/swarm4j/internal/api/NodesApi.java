@@ -9,7 +9,7 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.Volumes;
 import io.swarm4j.dispatcher.Orphans;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.LabelWarnings;
+import io.swarm4j.internal.admission.LabelCheck;
 import io.swarm4j.internal.admission.ManagerQuorum;
 import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.internal.explain.LeavingTasks;
@@ -126,7 +126,7 @@ public record NodesApi(Host host) implements Nodes {
     }
     if (!spec.labels().equals(present.spec().labels())) {
       SpecValidator.nodeLabels(spec.labels());
-      LabelWarnings.log("node", present.hostname(), spec.labels());
+      LabelCheck.node(spec.labels(), present.spec().labels());
     }
     return tx.put(present.withSpec(spec));
   }

@@ -19,7 +19,6 @@ import io.swarm4j.engine.json.Json;
 import io.swarm4j.engine.json.ServiceJson;
 import io.swarm4j.engine.json.ServiceSpecJson;
 import io.swarm4j.engine.json.ServiceTexts;
-import io.swarm4j.internal.LabelWarnings;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.ReferenceWarnings;
 import io.swarm4j.model.GuestServices;
@@ -148,9 +147,7 @@ public final class ServiceRoutes {
     body.warnings().stream()
         .limit(MAX_LOGGED_WARNINGS)
         .forEach(warning -> LOG.warn("{}: {}", spec.name(), Printable.line(warning)));
-    return Stream.of(body.warnings(), LabelWarnings.of(spec), settingWarnings(spec))
-        .flatMap(List::stream)
-        .toList();
+    return Stream.of(body.warnings(), settingWarnings(spec)).flatMap(List::stream).toList();
   }
 
   private List<String> settingWarnings(ServiceSpec spec) {

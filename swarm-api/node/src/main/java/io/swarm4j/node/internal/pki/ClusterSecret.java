@@ -14,7 +14,6 @@ import java.security.cert.Certificate;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
@@ -85,7 +84,8 @@ public final class ClusterSecret {
   }
 
   /**
-   * Validates the number and length of the secrets, and rejects unresolved placeholders. Error
+   * Validates the number and length of the secrets, and rejects a first secret that only stands for
+   * the real one. A further secret may be such a text, so that a cluster can replace it. Error
    * messages do not contain the secrets.
    *
    * @return the distinct secrets without surrounding white space, which files often add
@@ -105,6 +105,9 @@ public final class ClusterSecret {
           "an unresolved placeholder",
           "the secret itself: set the variable that the placeholder names");
     }
+    if (check.faults().isEmpty()) {
+      refuseStandIn(check, stripped.getFirst());
+    }
     check
         .that(
             stripped.size() <= MAX_COUNT,
@@ -115,30 +118,29 @@ public final class ClusterSecret {
     return stripped;
   }
 
-  /**
-   * Returns a warning if a secret looks like a file name or an unexpanded variable, which would
-   * make it easy to guess. Such a secret is not rejected, because existing clusters use such
-   * secrets.
-   */
-  public static Optional<String> warning(String secret) {
+  /** Refuses a file name or an unexpanded variable, which is easy to guess. */
+  private static void refuseStandIn(Check check, String secret) {
     // Decides whether the secret looks like a path. A leading slash is not enough, because one in
     // 64 random Base64 secrets begins with one. Text that has only letters, digits and slashes,
     // including a capital letter, counts as a path only if the file exists.
     boolean path =
         FILE.matcher(secret).matches()
             && !(secret.matches("[A-Za-z0-9/]*[A-Z][A-Za-z0-9/]*") && !new File(secret).exists());
-    if (path || new File(secret).isFile()) {
-      return Optional.of(
-          "looks like a file name, and the name itself is being used as the secret. To use the"
-              + " content of the file, write @ before its name in node.conf or an option; in Java"
-              + " and Spring, pass the content itself");
-    }
-    return VARIABLE.matcher(secret).matches()
-        ? Optional.of(
-            "looks like a variable that was not expanded, and that text itself is being used as the"
-                + " secret. Pass the value of the variable; node.conf does not expand variables,"
-                + " but accepts @FILE")
-        : Optional.empty();
+    boolean file = path || new File(secret).isFile();
+    String replace =
+        ". If a cluster already uses this text, list it among the accepted secrets while you replace it";
+    check.that(
+        !file,
+        "secret",
+        "a file name",
+        "the content of the file; write @ before its name in node.conf or an option, and pass the content itself in Java and Spring"
+            + replace);
+    check.that(
+        file || !VARIABLE.matcher(secret).matches(),
+        "secret",
+        "a variable that was not expanded",
+        "the value of the variable; node.conf does not expand variables, but accepts @FILE"
+            + replace);
   }
 
   public static Payload nonce() {

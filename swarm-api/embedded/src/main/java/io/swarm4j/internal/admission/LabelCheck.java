@@ -1,26 +1,24 @@
-package io.swarm4j.internal;
+package io.swarm4j.internal.admission;
 
 import io.swarm4j.agent.internal.VolumeSharing;
+import io.swarm4j.model.Check;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.NameSuggestions;
-import io.swarm4j.model.internal.Printable;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Predicate;
 
 /**
- * Produces warnings for {@code swarm4j.*} labels that have no effect because they are misspelled or
- * set on the wrong kind of object. Such labels are not rejected, because users may use any label as
- * a note.
+ * Refuses a {@code swarm4j.*} label that would have no effect, because it is misspelled or set on
+ * the wrong kind of object. Only labels that a request adds are refused, so that an object which an
+ * earlier version has stored can still be changed.
  */
-public final class LabelWarnings {
-  private static final Logger LOG = LoggerFactory.getLogger(LabelWarnings.class);
+public final class LabelCheck {
+
   private static final String PREFIX = "swarm4j.";
   private static final String SERVICE = "service";
   private static final String NODE = "node";
@@ -38,67 +36,75 @@ public final class LabelWarnings {
     add(SERVICE, "lb.", "algorithm drain proxy-protocol proxy-protocol-in same-node-first");
     add(SERVICE, "lb.", "stickiness max-connections max-per-backend idle-timeout slow-start");
     add(SERVICE, "", "dns.members scopes.router on-disconnect storage.single-writer");
-    add(SERVICE, "", "storage.multi-writer");
+    add(SERVICE, "", "storage.multi-writer image.check-repository");
     add(SERVICE, "", "worker worker.version worker.declaration worker.seen worker.paused");
     add(NODE, "", "pool reserved.cpus reserved.memory cpu.overcommit drain.timeout drain.volumes");
     add(NODE, "", "drained-until-restart replaced fenced");
   }
 
-  private LabelWarnings() {}
+  private LabelCheck() {}
 
   private static void add(String kind, String group, String names) {
     List.of(names.split(" ")).forEach(name -> KINDS.put(group + name, kind));
   }
 
   /**
-   * Logs a warning for each {@code swarm4j.*} label that is misspelled or does not apply to this
-   * kind of object. This is for API calls whose result has no field for warnings.
-   */
-  public static void log(String kind, String name, Map<String, String> labels) {
-    of(kind, name, labels).forEach(warning -> RequestWarnings.log(LOG, warning));
-  }
-
-  /**
-   * Logs the label warnings that apply to the new spec of a service but did not apply to the old
-   * spec.
-   */
-  public static void log(ServiceSpec before, ServiceSpec after) {
-    List<String> former = of(before);
-    of(after).stream()
-        .filter(warning -> !former.contains(warning))
-        .forEach(warning -> RequestWarnings.log(LOG, warning));
-  }
-
-  /** Returns a warning for each ineffective service label and container label in a spec. */
-  public static List<String> of(ServiceSpec spec) {
-    List<String> warnings = new ArrayList<>(of(SERVICE, spec.name(), spec.labels()));
-    String shared = spec.labels().getOrDefault(VolumeSharing.LABEL, "true");
-    if (!shared.matches("(?i)true|false")) {
-      warnings.add(
-          spec.name()
-              + ": the label "
-              + VolumeSharing.LABEL
-              + " has no effect with the value '"
-              + Printable.line(shared)
-              + "'; set it to true");
-    }
-    warnings.addAll(of("container", spec.name(), spec.task().container().labels()));
-    return warnings;
-  }
-
-  /**
-   * Returns a warning for each ineffective label of an object.
+   * Checks the labels of a service and of its containers.
    *
-   * @param kind the kind of the object, such as {@code node} or {@code network}
+   * @param stored the current and the earlier specs of the service, to which a rollback can return
    */
-  static List<String> of(String kind, String name, Map<String, String> labels) {
-    List<String> warnings = new ArrayList<>();
+  static void service(Check check, ServiceSpec spec, List<ServiceSpec> stored) {
+    added(
+        check,
+        SERVICE,
+        "labels",
+        spec.labels(),
+        label -> stored.stream().anyMatch(each -> each.labels().containsKey(label)));
+    added(
+        check,
+        "container",
+        "task.container.labels",
+        spec.task().container().labels(),
+        label ->
+            stored.stream().anyMatch(each -> each.task().container().labels().containsKey(label)));
+    String shared = spec.labels().get(VolumeSharing.LABEL);
+    check.that(
+        shared == null
+            || shared.matches("(?i)true|false")
+            || stored.stream()
+                .anyMatch(each -> shared.equals(each.labels().get(VolumeSharing.LABEL))),
+        "labels." + VolumeSharing.LABEL,
+        shared,
+        "true or false");
+  }
+
+  /** Throws if a node gets a label that has no effect. */
+  public static void node(Map<String, String> labels, Map<String, String> before) {
+    added(Check.of("NodeSpec"), NODE, "labels", labels, before::containsKey).orThrow();
+  }
+
+  static void network(Map<String, String> labels) {
+    added(Check.of("NetworkSpec"), "network", "labels", labels, _ -> false).orThrow();
+  }
+
+  private static Check added(
+      Check check,
+      String kind,
+      String field,
+      Map<String, String> labels,
+      Predicate<String> isStored) {
     for (String label : new TreeSet<>(labels.keySet())) {
       advice(kind, label)
-          .map(advice -> name + ": the label " + label + " has no effect on a " + kind + advice)
-          .ifPresent(warnings::add);
+          .filter(_ -> !isStored.test(label))
+          .filter(_ -> check.faults().stream().noneMatch(fault -> fault.path().endsWith(label)))
+          .ifPresent(advice ->
+              check.that(
+                  false,
+                  field + "." + label,
+                  labels.get(label),
+                  "a label that has an effect on a " + kind + advice));
     }
-    return warnings;
+    return check;
   }
 
   private static Optional<String> advice(String kind, String label) {
@@ -119,7 +125,9 @@ public final class LabelWarnings {
             : Optional.of(parts[1]).filter(KINDS::containsKey);
     return meant
         .map(name -> "; did you mean " + PREFIX + name + place(name, kind) + "?")
-        .or(() -> Optional.of("; there is no such label").filter(any -> ours));
+        .or(() ->
+            Optional.of("; there is no such label, so give a note of your own another prefix")
+                .filter(any -> ours));
   }
 
   private static String place(String name, String kind) {
