@@ -170,7 +170,11 @@ public final class SimulatedSwarm implements AutoCloseable {
             + String.join("\n    ", trace().newest()));
   }
 
-  /** Ends the simulation and closes its swarm. */
+  /**
+   * Ends the simulation and closes its swarm.
+   *
+   * @throws io.swarm4j.model.NotFoundException if the name in a fault has never matched anything
+   */
   @Override
   public void close() {
     swarm.close();

@@ -1,9 +1,11 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.ServiceNames;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,9 +14,9 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Resolves the names in the faults of one simulation, and warns of those that have never matched.
- * An unknown name is no error, because a script may name a machine or service that exists only for
- * a part of the run.
+ * Resolves the names in the faults of one simulation, and reports those that have never matched. An
+ * unknown name is no error at once, because a script may name a machine or service that exists only
+ * for a part of the run.
  */
 final class FaultNames {
   private final SimulatedCluster cluster;
@@ -30,7 +32,7 @@ final class FaultNames {
     return name.replaceFirst("^node:", "");
   }
 
-  /** Records that a machine exists, so that a fault after its removal causes no warning. */
+  /** Records that a machine exists, so that a fault after its removal is no error. */
   void exists(String machine) {
     matched.add("the machine '" + machine + "'");
   }
@@ -92,20 +94,21 @@ final class FaultNames {
     return matches;
   }
 
-  void discardWarnings() {
+  void forgetUnmatched() {
     remedies.clear();
   }
 
-  /** Prints each warning once, to standard error, because many test suites have no logger. */
-  void printWarnings() {
+  /** Throws if a fault has named something that never existed. Each name is reported once. */
+  void requireAllMatched() {
+    List<String> faults = new ArrayList<>();
     remedies.forEach((target, remedy) -> {
       if (matched.add(target)) {
-        System.err.println(
-            "swarm4j: warning: a simulated fault names "
-                + target
-                + ", which has never matched anything; "
-                + remedy);
+        faults.add(
+            "a simulated fault names " + target + ", which has never matched anything; " + remedy);
       }
     });
+    if (!faults.isEmpty()) {
+      throw new NotFoundException(String.join("\n", faults));
+    }
   }
 }

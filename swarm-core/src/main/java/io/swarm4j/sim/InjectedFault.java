@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Machines are named m1, m2, … for managers and w1, w2, … for workers. A service can be named
  * without the prefix of its stack, and a slot as in {@code db.2}. A fault does nothing if its name
- * matches nothing. Closing the swarm prints a warning for each name that has never matched.
+ * matches nothing. Closing the swarm throws if a name has never matched.
  *
  * @since 0.2.0
  */

@@ -667,16 +667,18 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * Stops all machines and their tasks, and prints a warning for each name of a fault that has
-   * never matched.
+   * Stops all machines and their tasks, which ends the simulation.
+   *
+   * @throws NotFoundException if the name in a fault has never matched anything
    */
   @Override
   public void close() {
-    faultNames.printWarnings();
+
     consensus.close();
     for (SimulatedMachine machine : machines.all()) {
       power.stop(machine, true);
       machine.hardware.close();
     }
+    faultNames.requireAllMatched();
   }
 }

@@ -139,9 +139,10 @@ public final class Simulation {
             cluster.time().elapsed(),
             violation);
     if (keptTrace < KEPT_TRACE
+        || violation != null
         || Scenarios.all().stream().anyMatch(own -> own.name().equals(scenario.name()))) {
       // Minimized runs and the built-in scenarios name absent services on purpose.
-      cluster.faultNames().discardWarnings();
+      cluster.faultNames().forgetUnmatched();
     }
     cluster.close();
     return outcome;

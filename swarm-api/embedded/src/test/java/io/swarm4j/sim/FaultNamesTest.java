@@ -1,15 +1,15 @@
 package io.swarm4j.sim;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.swarm4j.SimulatedSwarm;
 import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
+import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskId;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -29,22 +29,6 @@ class FaultNamesTest {
     return sim;
   }
 
-  private static List<String> warningsAtClose(SimulatedSwarm sim) {
-    PrintStream err = System.err;
-    ByteArrayOutputStream printed = new ByteArrayOutputStream();
-    System.setErr(new PrintStream(printed, true, UTF_8));
-    try {
-      sim.close();
-    } finally {
-      System.setErr(err);
-    }
-    return printed
-        .toString(UTF_8)
-        .lines()
-        .filter(line -> line.startsWith("swarm4j: warning"))
-        .toList();
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"shop_db", "db", "service:db", "db.1", "shop_db.1"})
   void aCrashFindsItsTaskByEachNameThatARealFaultAccepts(String name) {
@@ -55,11 +39,11 @@ class FaultNamesTest {
     sim.pass(Duration.ofMinutes(1));
 
     assertThat(sim.running("shop_db").get(0).id()).isNotEqualTo(before);
-    assertThat(warningsAtClose(sim)).isEmpty();
+    assertThatCode(sim::close).doesNotThrowAnyException();
   }
 
   @Test
-  void eachNameThatHasNeverMatchedIsPrintedOnce() {
+  void closingFailsWithEachNameThatHasNeverMatched() {
     SimulatedSwarm sim = start("shop", "bank");
     sim.faults().now(InjectedFault.crash("late", 1));
     sim.swarm().services().create(ServiceSpec.of("late", "late"));
@@ -74,7 +58,7 @@ class FaultNamesTest {
         .now(InjectedFault.crash("shop_db.2", 1));
 
     assertThat(sim.cluster().running()).doesNotContain("w1");
-    assertThat(warningsAtClose(sim))
+    assertThat(assertThrows(NotFoundException.class, sim::close).getMessage().lines())
         .satisfiesExactly(
             line -> assertThat(line).contains("'m7'"),
                 line -> assertThat(line).contains("'w9'", "w1]"),

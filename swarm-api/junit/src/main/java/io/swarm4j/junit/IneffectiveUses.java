@@ -38,15 +38,4 @@ final class IneffectiveUses {
         .stream()
         .anyMatch(method -> !AnnotationSupport.isAnnotated(method, SwarmTest.class));
   }
-
-  /** Warns if a simulated test names programs, or has a stack that its code cannot have reached. */
-  static void checkSimulation(SwarmTest test, String method, boolean tookParameter) {
-    if (test.images().length > 0 || (!test.stack().isEmpty() && !tookParameter)) {
-      StackFile.print(
-          List.of(
-              "the @SwarmTest "
-                  + method
-                  + " has only simulated its services, so no server ran and no port was open; set kind = IN_JVM to run them"));
-    }
-  }
 }

@@ -98,14 +98,20 @@ final class MethodRuns {
 
   private static Stream<SwarmRun<?>> runs(ExtensionContext context) {
     SwarmTest test = Contexts.annotation(context).orElseThrow();
+    boolean real = RealSwarm.isWanted(test, RealRun.users(context));
     if (test.shared()) {
       throw new ExtensionConfigurationException(
           "@SwarmTest(shared = true) is on a method; put it on the class, and use @Test here");
-    } else if (!RealSwarm.isWanted(test) && (test.freePorts() || test.properties().length > 0)) {
+    } else if (!real && (test.freePorts() || test.properties().length > 0)) {
       throw new ExtensionConfigurationException(
           "a simulated swarm opens no ports; set kind = IN_JVM, or remove freePorts and properties");
+    } else if (real && test.kind() == SwarmTest.Kind.DETECTED && test.seeds() != 1) {
+      throw new ExtensionConfigurationException(
+          "@SwarmTest has seeds = "
+              + test.seeds()
+              + ", but its stack or images make the swarm real; set kind = SIMULATED, or remove seeds");
     }
-    if (RealSwarm.isWanted(test)) {
+    if (real) {
       return Stream.of(new RealRun(test));
     }
     long first = seeds(context, test).findFirst().orElseThrow();

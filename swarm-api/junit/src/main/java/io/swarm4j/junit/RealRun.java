@@ -37,13 +37,7 @@ final class RealRun extends SwarmRun<RealSwarm> {
 
   @Override
   RealSwarm start(ExtensionContext context) {
-    Stream<Executable> users =
-        Stream.concat(
-            context.getTestMethod().stream(),
-            Stream.<Class<?>>iterate(
-                    context.getRequiredTestClass(), Objects::nonNull, Class::getEnclosingClass)
-                .flatMap(RealRun::aroundEachTest));
-    RealSwarm started = RealSwarm.start(test(), context, users);
+    RealSwarm started = RealSwarm.start(test(), context, users(context));
     started.testBegins();
     try {
       properties = started.setProperties(context);
@@ -52,6 +46,15 @@ final class RealRun extends SwarmRun<RealSwarm> {
       throw clash;
     }
     return started;
+  }
+
+  /** Returns the test's method, and the methods and constructors that JUnit calls around it. */
+  static Stream<Executable> users(ExtensionContext context) {
+    return Stream.concat(
+        context.getTestMethod().stream(),
+        Stream.<Class<?>>iterate(
+                context.getRequiredTestClass(), Objects::nonNull, Class::getEnclosingClass)
+            .flatMap(RealRun::aroundEachTest));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.swarm4j.junit;
 
 import io.swarm4j.Faults;
+import io.swarm4j.SimulatedSwarm;
 import io.swarm4j.Swarm;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.internal.Closeables;
@@ -13,10 +14,12 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.internal.ImageSupport;
+import io.swarm4j.sim.FaultScript;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.stream.LogEntry;
 import io.swarm4j.time.AdjustableTime;
+import io.swarm4j.time.VirtualTime;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.nio.file.Files;
@@ -26,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -41,6 +45,8 @@ import org.opentest4j.TestAbortedException;
  */
 final class RealSwarm implements AutoCloseable {
   private static final String REPORTS = "swarm4j.reports";
+  private static final Set<Class<?>> OF_SIMULATOR =
+      Set.of(SimulatedSwarm.class, FaultScript.class, VirtualTime.class);
   private static final String PROXY = "${@proxy}";
   private static final Pattern INVOCATION = Pattern.compile(":#(\\d+)]");
 
@@ -118,6 +124,7 @@ final class RealSwarm implements AutoCloseable {
     Swarm.Builder builder =
         Swarm.builder()
             .time(new AdjustableTime())
+            .queueInMemory()
             .managers(test.managers())
             .workers(test.workers())
             .faults(
@@ -128,7 +135,7 @@ final class RealSwarm implements AutoCloseable {
     SwarmSetup setup = SwarmRun.setup(test);
     boolean containers = usesContainers(test, context);
     Optional<StackFile> stack =
-        StackFile.of(test, context.getRequiredTestClass(), containers)
+        StackFile.of(test, context.getRequiredTestClass(), true, containers)
             .map(file -> ExternalServers.apply(file, setup, builder));
     boolean onLocalhost =
         stack.isPresent()
@@ -180,9 +187,22 @@ final class RealSwarm implements AutoCloseable {
         : value;
   }
 
-  /** Checks whether a test asks for a real swarm instead of a simulated one. */
-  static boolean isWanted(SwarmTest test) {
-    return test.kind() == SwarmTest.Kind.IN_JVM || test.containers() != SwarmTest.Containers.NEVER;
+  /**
+   * Checks whether a test asks for a real swarm instead of a simulated one.
+   *
+   * @param users the methods and constructors that can receive the swarm
+   */
+  static boolean isWanted(SwarmTest test, Stream<? extends Executable> users) {
+    return test.containers() != SwarmTest.Containers.NEVER
+        || switch (test.kind()) {
+          case IN_JVM -> true;
+          case SIMULATED -> false;
+          case DETECTED ->
+              (!test.stack().isEmpty() || test.images().length > 0)
+                  && users
+                      .flatMap(user -> Stream.of(user.getParameterTypes()))
+                      .noneMatch(OF_SIMULATOR::contains);
+        };
   }
 
   private static boolean usesContainers(SwarmTest test, ExtensionContext context) {

@@ -50,7 +50,7 @@ final class SharedSwarm implements AutoCloseable {
 
   /** Starts the swarm of a class. */
   static SharedSwarm start(SwarmTest test, ExtensionContext context) {
-    if (!RealSwarm.isWanted(test)) {
+    if (!RealSwarm.isWanted(test, members(context.getRequiredTestClass()))) {
       throw new ExtensionConfigurationException(
           "@SwarmTest on the class "
               + context.getRequiredTestClass().getSimpleName()

@@ -22,8 +22,6 @@ final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
   /** Whether this is the first run of its test, which alone prints the stack's warnings. */
   private final boolean isFirst;
 
-  private volatile boolean tookParameter;
-
   SimulatedRun(SwarmTest test, long seed, boolean isFirst) {
     super(test);
     this.isFirst = isFirst;
@@ -37,7 +35,7 @@ final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
 
   @Override
   SimulatedSwarm start(ExtensionContext context) {
-    Optional<StackFile> stack = StackFile.of(test(), context.getRequiredTestClass(), false);
+    Optional<StackFile> stack = StackFile.of(test(), context.getRequiredTestClass(), false, false);
     SimulatedSwarm.Builder builder =
         SimulatedSwarm.builder().managers(test().managers()).workers(test().workers()).seed(seed);
     setup(test()).simulated(builder);
@@ -54,14 +52,6 @@ final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
         failure.addSuppressed(new Timeline(started, context));
       }
       throw failure;
-    }
-  }
-
-  @Override
-  void beforeClose(SimulatedSwarm running, ExtensionContext context) {
-    if (isFirst) {
-      IneffectiveUses.checkSimulation(
-          test(), context.getRequiredTestMethod().getName(), tookParameter);
     }
   }
 
@@ -83,7 +73,7 @@ final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
 
   @Override
   Map<Class<?>, Supplier<Object>> parameters(SimulatedSwarm running) {
-    tookParameter = true;
+
     return Map.of(
         Swarm.class,
         running::swarm,

@@ -54,7 +54,8 @@ record StackFile(
    *
    * @param containers whether the services will run as containers
    */
-  static Optional<StackFile> of(SwarmTest test, Class<?> testClass, boolean containers) {
+  static Optional<StackFile> of(
+      SwarmTest test, Class<?> testClass, boolean real, boolean containers) {
     if (test.stack().isEmpty()) {
       if (test.freePorts()
           || Stream.of(
@@ -87,7 +88,7 @@ record StackFile(
     variables.put(Disclosure.TEST_LABEL, "");
     String name = name(files.get(0));
     try {
-      return Optional.of(read(test, files, name, variables, containers));
+      return Optional.of(read(test, files, name, variables, real, containers));
     } catch (ComposeException refused) {
       // A build server chooses the name of the folder, so that name gives way to the file's names.
       int excess =
@@ -101,7 +102,7 @@ record StackFile(
         throw refused;
       }
       String shorter = cut(name, name.length() - excess);
-      return Optional.of(read(test, files, shorter, variables, containers));
+      return Optional.of(read(test, files, shorter, variables, real, containers));
     }
   }
 
@@ -114,6 +115,7 @@ record StackFile(
       List<Path> files,
       String name,
       Map<String, String> variables,
+      boolean real,
       boolean containers) {
     ComposeOptions.Builder builder =
         ComposeOptions.builder(name)
@@ -127,7 +129,7 @@ record StackFile(
             .services(List.of(test.services()))
             .excludedServices(List.of(test.excludedServices()));
     ComposeOptions options = (test.strict() ? builder.strict(true) : builder).build();
-    Stack stack = forTest(ComposeFile.read(files, options), RealSwarm.isWanted(test));
+    Stack stack = forTest(ComposeFile.read(files, options), real);
     return new StackFile(
         files, options, stack, Duration.ofSeconds(test.awaitSeconds()), toComplete(test, stack));
   }

@@ -123,7 +123,7 @@ abstract class SwarmRun<T>
     if (value == null) {
       throw new ExtensionConfigurationException(
           "a swarm test of kind "
-              + (RealSwarm.isWanted(test) ? SwarmTest.Kind.IN_JVM : test.kind())
+              + (this instanceof RealRun ? SwarmTest.Kind.IN_JVM : SwarmTest.Kind.SIMULATED)
               + " has no parameter of type "
               + parameter.getParameter().getType().getSimpleName()
               + "; Faults is for kind = IN_JVM, FaultScript for kind = SIMULATED. The clock is an AdjustableTime for IN_JVM, and a VirtualTime otherwise");

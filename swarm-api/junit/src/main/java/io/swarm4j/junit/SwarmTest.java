@@ -27,12 +27,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * </pre>
  *
- * <p>By default the swarm is simulated, and the test runs once for each seed. The test can have
- * parameters of the types {@link io.swarm4j.Swarm}, {@link io.swarm4j.SimulatedSwarm}, {@link
- * io.swarm4j.sim.FaultScript} and {@link io.swarm4j.time.VirtualTime}. Virtual time advances while
- * the test waits for something. All invariants of the engine are checked after each step and again
- * at the end. A failure shows the latest events and the seed, and {@code -Dswarm4j.seed=N} runs
- * only that seed.
+ * <p>Without a {@link #stack}, the swarm is {@linkplain Kind#DETECTED by default} simulated, and
+ * the test runs once for each seed. The test can have parameters of the types {@link
+ * io.swarm4j.Swarm}, {@link io.swarm4j.SimulatedSwarm}, {@link io.swarm4j.sim.FaultScript} and
+ * {@link io.swarm4j.time.VirtualTime}. Virtual time advances while the test waits for something.
+ * All invariants of the engine are checked after each step and again at the end. A failure shows
+ * the latest events and the seed, and {@code -Dswarm4j.seed=N} runs only that seed.
  *
  * <p>With {@code kind = IN_JVM} the swarm is real, and the test can have parameters of the types
  * {@link io.swarm4j.Swarm}, {@link io.swarm4j.Faults} and {@link io.swarm4j.time.AdjustableTime}.
@@ -101,7 +101,7 @@ public @interface SwarmTest {
    *
    * @return the kind of swarm
    */
-  Kind kind() default Kind.SIMULATED;
+  Kind kind() default Kind.DETECTED;
 
   /**
    * Whether the services of the {@link #stack} run as containers, as with {@code docker compose
@@ -373,6 +373,14 @@ public @interface SwarmTest {
      * A real {@link io.swarm4j.Swarm}, which runs in real time and whose tasks are Java code in
      * this JVM or separate programs.
      */
-    IN_JVM
+    IN_JVM,
+    /**
+     * The default. A test with a {@link #stack} or {@link #images} is real, unless it has a
+     * parameter of the type {@link io.swarm4j.SimulatedSwarm}, {@link io.swarm4j.sim.FaultScript}
+     * or {@link io.swarm4j.time.VirtualTime}. Any other test is simulated.
+     *
+     * @since 0.13.0
+     */
+    DETECTED
   }
 }

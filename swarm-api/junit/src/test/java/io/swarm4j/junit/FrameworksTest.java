@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import io.swarm4j.SimulatedSwarm;
 import io.swarm4j.StandIn;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ServiceSpec;
@@ -221,7 +222,7 @@ class FrameworksTest {
           .isTrue();
     }
 
-    @SwarmTest(stack = "seeded.yml", seeds = 3)
+    @SwarmTest(kind = SwarmTest.Kind.SIMULATED, stack = "seeded.yml", seeds = 3)
     void simulates() {}
 
     @SwarmTest(kind = IN_JVM, stack = "seeded.yml", awaitCompleted = "sead")
@@ -306,10 +307,7 @@ class FrameworksTest {
     void hasASwarm() {}
 
     @SwarmTest(stack = "scopes.yml", seeds = 2)
-    void expectsServers() {}
-
-    @SwarmTest(stack = "scopes.yml")
-    void simulatesOnPurpose(Swarm swarm) {}
+    void simulatesOnPurpose(SimulatedSwarm sim) {}
 
     static class Forgotten {
       @Test
@@ -333,8 +331,18 @@ class FrameworksTest {
     }
 
     assertThat(printed.toString(UTF_8).lines().filter(line -> line.contains("@SwarmTest")))
-        .satisfiesExactly(
-            nested -> assertThat(nested).contains("Forgotten", "@Nested"),
-            simulated -> assertThat(simulated).contains("expectsServers", "kind = IN_JVM"));
+        .singleElement()
+        .asString()
+        .contains("Forgotten", "@Nested");
+  }
+
+  static final class Unsaid {
+    @SwarmTest(stack = "scopes.yml")
+    void expectsServers(Swarm swarm) {}
+  }
+
+  @Test
+  void aStackIsRealUnlessTheTestAsksForASimulation() {
+    assertThat(run(false, Unsaid.class)).singleElement().asString().contains("no such image");
   }
 }

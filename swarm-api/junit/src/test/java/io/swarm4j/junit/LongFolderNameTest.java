@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.Swarm;
 
 class LongFolderNameTest {
-  @SwarmTest(stack = "a-folder-whose-name-the-build-server-has-chosen/compose.yml")
+  @SwarmTest(
+      kind = SwarmTest.Kind.SIMULATED,
+      stack = "a-folder-whose-name-the-build-server-has-chosen/compose.yml")
   void theNameOfTheStackIsShortenedUntilTheNamesOfItsServicesFit(Swarm swarm) {
     assertThat(
             swarm

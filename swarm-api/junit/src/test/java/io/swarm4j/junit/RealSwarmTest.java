@@ -70,7 +70,7 @@ class RealSwarmTest {
     assertThatThrownBy(swarm::faults).hasMessageContaining("no faults switched on");
   }
 
-  @SwarmTest(stack = "shop.yml")
+  @SwarmTest(kind = SwarmTest.Kind.SIMULATED, stack = "shop.yml")
   void aSimulatedSwarmTakesTheSameStack(Swarm swarm) {
     assertThat(swarm.services().explain("shop_web").running()).isOne();
   }

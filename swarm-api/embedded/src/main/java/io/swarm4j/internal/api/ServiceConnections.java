@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,15 +49,15 @@ final class ServiceConnections {
   private final NodeStreams streams;
   private final Time time;
   private final Map<ServiceId, Long> turns = new ConcurrentHashMap<>();
-  private volatile BiConsumer<TaskId, Socket> listener = (task, socket) -> {};
+  private volatile TaskAccess.ConnectionRoute route = (_, direct) -> direct;
 
   ServiceConnections(NodeStreams streams, Time time) {
     this.streams = streams;
     this.time = time;
   }
 
-  void onBalanced(BiConsumer<TaskId, Socket> newListener) {
-    listener = newListener;
+  void routeThrough(TaskAccess.ConnectionRoute newRoute) {
+    route = newRoute;
   }
 
   /**
@@ -91,10 +90,7 @@ final class ServiceConnections {
                 service.name(),
                 time,
                 refusals.size() + 1 < candidates.size() ? CONNECT_TIMEOUT : LAST_CONNECT_TIMEOUT);
-        if (only == null) {
-          listener.accept(task.id(), socket);
-        }
-        return socket;
+        return only == null ? route.through(task.id(), socket) : socket;
       } catch (ConnectException refused) {
         refusals.add(view.nameOf(task) + ": " + refused.getMessage());
       }

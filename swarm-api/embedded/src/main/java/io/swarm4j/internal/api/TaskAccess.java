@@ -24,11 +24,11 @@ import io.swarm4j.time.Timer;
 import io.swarm4j.time.VirtualTime;
 import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.OpenOperations;
+import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -123,12 +123,17 @@ public final class TaskAccess implements AutoCloseable {
     return console;
   }
 
+  /** Replaces an open connection to a task with the connection that the caller gets. */
+  public interface ConnectionRoute {
+    Socket through(TaskId task, Socket direct) throws IOException;
+  }
+
   /**
-   * Sets the listener for the connections that {@code Services.connect} opens to a service, but not
-   * to a slot.
+   * Sets the route of the connections that {@code Services.connect} opens to a service, but not to
+   * a slot.
    */
-  public void onServiceConnection(BiConsumer<TaskId, Socket> listener) {
-    connections.onBalanced(listener);
+  public void routeConnectionsThrough(ConnectionRoute route) {
+    connections.routeThrough(route);
   }
 
   ServiceConnections connections() {

@@ -163,6 +163,9 @@ final class ActiveFaults {
     private volatile @Nullable String missed;
     boolean includesApplication;
 
+    /** Whether the application can meet this fault only through {@code Services.connect}. */
+    boolean needsConnect;
+
     /**
      * Creates the handle of a fault whose rules have already been added.
      *
@@ -199,7 +202,7 @@ final class ActiveFaults {
             text
                 + " has affected no connection; "
                 + (includesApplication
-                    ? "send traffic while the fault lasts, to a published port or a container's"
+                    ? "send traffic while the fault lasts, to the service or a container's"
                         + " address, because connections to a slot's uri bypass all faults"
                     : "if the test's own connections were meant, name Faults.APPLICATION as one"
                         + " side");
@@ -210,20 +213,6 @@ final class ActiveFaults {
     private void warnOnce(String gap) {
       if (reportedGaps.add(gap)) {
         warn(text + " " + gap);
-      }
-    }
-
-    /**
-     * Warns if this fault covers the application's traffic with a task that has an unrelayed
-     * connection.
-     */
-    void warnIfBypassed(TaskId id) {
-      LocalTask task = tasks.get(id);
-      if (target == Target.NETWORK && task != null && coverage.concernsApplication(added, task)) {
-        warnOnce(
-            "does not affect the connections of Services.connect to "
-                + task.peer().service()
-                + "; connect to a published port with Services.uri, or use Faults.proxy()");
       }
     }
 
@@ -271,6 +260,10 @@ final class ActiveFaults {
       }
       if (loss != null) {
         throw new ConflictException(text + " has ended early, because " + loss.cause());
+      } else if (needsConnect && added.stream().noneMatch(TrafficRule::wasApplied)) {
+        throw new ConflictException(
+            text
+                + " has affected no connection, because the other side has no published port; publish one, or connect through Services.connect or Faults.proxy()");
       } else if (missed != null) {
         throw new ConflictException(text + " has ended, but was incomplete: it " + missed);
       }

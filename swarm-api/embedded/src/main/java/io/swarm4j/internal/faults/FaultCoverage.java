@@ -102,7 +102,7 @@ final class FaultCoverage {
   /**
    * Checks whether the rules of an injected network fault can affect a client outside the swarm,
    * such as the test itself. Only containers and the services that publish a port are considered,
-   * because such a client can reach no others without the proxy.
+   * because such a client can reach others only through the proxy or {@code Services.connect}.
    */
   boolean reachesApplication(List<TrafficRule> rules, boolean hasProxy) {
     View view = views.get();
@@ -175,12 +175,6 @@ final class FaultCoverage {
                 .anyMatch(rule ->
                     misses.test(rule::matches, other)
                         || misses.test((from, to) -> rule.matches(to, from), other)));
-  }
-
-  /** Checks whether the rules match the traffic between a task and a client on the task's node. */
-  boolean concernsApplication(List<TrafficRule> rules, LocalTask task) {
-    Peer peer = tasks.onNetwork(task.peer());
-    return apply(rules, Peer.ofApplication(peer.node()), peer);
   }
 
   /** Checks whether the rules match any traffic of a task, including that with the application. */

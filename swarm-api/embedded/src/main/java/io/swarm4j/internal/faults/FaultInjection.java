@@ -8,6 +8,7 @@ import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.internal.Losses;
 import io.swarm4j.internal.PacketFaults;
 import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.faults.LocalTasks.LocalTask;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
@@ -22,6 +23,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +49,7 @@ public final class FaultInjection implements AutoCloseable {
   private final PacketSwitch packets;
   private final Outages outages;
   private final FaultsApi api;
+  private final ThreadFactory bridges;
   private volatile @Nullable TaskRelays relays;
 
   /**
@@ -64,6 +67,7 @@ public final class FaultInjection implements AutoCloseable {
       Losses losses) {
     this.managers = List.copyOf(managers);
     this.views = views;
+    this.bridges = time.newThreads("swarm-" + swarm + "-bridge");
     this.relayLoop = new RelayLoop(time, "swarm-" + swarm + "-relays");
     this.loop = time.newLoop("swarm-" + swarm + "-faults");
     this.packets = new PacketSwitch(relayLoop, rules, tasks);
@@ -115,11 +119,15 @@ public final class FaultInjection implements AutoCloseable {
   }
 
   /**
-   * Records a connection from the application to a task that passes no relay, so that the faults
-   * that it bypasses print a warning.
+   * Subjects a connection of {@code Services.connect} to the faults between the application and a
+   * task.
    */
-  public void noteUnrelayed(TaskId task, Socket socket) {
-    api.noteUnrelayed(task, socket);
+  public Socket relayed(TaskId id, Socket direct) throws IOException {
+    TaskRelays present = relays;
+    LocalTask task = tasks.get(id);
+    return present == null || task == null
+        ? direct
+        : present.relayed(tasks.onNetwork(task.peer()), direct, bridges);
   }
 
   /** Returns the public API through which users inject faults. */
@@ -131,8 +139,8 @@ public final class FaultInjection implements AutoCloseable {
    * Returns an in-memory log for each manager, for a swarm without a data directory. The logs
    * simulate consensus under the injected faults.
    */
-  public List<? extends Log> logsInMemory() {
-    return QuorumLogs.of(rules, loop, managers);
+  public List<? extends Log> logsInMemory(View start) {
+    return QuorumLogs.of(rules, loop, managers, start);
   }
 
   /**

@@ -8,11 +8,9 @@ import io.swarm4j.internal.Uninterruptibly;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.faults.TrafficRule.Effect;
 import io.swarm4j.model.Check;
-import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.View;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -168,10 +166,6 @@ final class FaultsApi implements TrackedFaults {
 
   private Active onNetwork(List<FaultTarget> named, String text, List<TrafficRule> added) {
     return begin(() -> network.addRules(named, text, added, proxy != null));
-  }
-
-  void noteUnrelayed(TaskId task, Socket socket) {
-    network.noteUnrelayed(task, socket);
   }
 
   @Override

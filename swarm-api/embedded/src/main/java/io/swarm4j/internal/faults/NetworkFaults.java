@@ -5,11 +5,7 @@ import io.swarm4j.internal.faults.ActiveFaults.ActiveFault;
 import io.swarm4j.internal.faults.ActiveFaults.Target;
 import io.swarm4j.internal.faults.TrafficRule.Effect;
 import io.swarm4j.model.ConflictException;
-import io.swarm4j.model.TaskId;
-import java.net.Socket;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
@@ -22,7 +18,6 @@ final class NetworkFaults {
   private final FaultCoverage coverage;
   private final Rules rules;
   private final LocalTasks tasks;
-  private final Map<Socket, TaskId> unrelayed = new ConcurrentHashMap<>();
 
   NetworkFaults(ActiveFaults active, FaultCoverage coverage, FaultEffectWaiter settling) {
     this.active = active;
@@ -61,12 +56,6 @@ final class NetworkFaults {
   Active addRules(List<FaultTarget> named, String text, List<TrafficRule> added, boolean hasProxy) {
     boolean namesApplication =
         named.stream().anyMatch(side -> side.kind() == FaultTarget.Kind.APPLICATION);
-    if (named.size() <= 2 && namesApplication && !coverage.reachesApplication(added, hasProxy)) {
-      throw new ConflictException(
-          text
-              + " is refused, because it cannot affect a connection: the application reaches only"
-              + " containers and published ports, so publish a port of the other side, or open Faults.proxy() first");
-    }
     coverage
         .findBypass(added)
         .ifPresent(why -> {
@@ -74,6 +63,8 @@ final class NetworkFaults {
         });
     ActiveFault fault = active.create(text, added, Target.NETWORK, null, () -> {});
     fault.includesApplication = namesApplication || named.size() == 1;
+    fault.needsConnect =
+        named.size() <= 2 && namesApplication && !coverage.reachesApplication(added, hasProxy);
     rules.add(added);
     String bypass = coverage.findDirectBypass(added).orElse(null);
     if (bypass != null) {
@@ -81,15 +72,6 @@ final class NetworkFaults {
       throw new ConflictException(text + " is refused, because it " + bypass);
     }
     coverage.unguardedAddresses(added).forEach(gap -> ActiveFaults.report(text + " " + gap));
-    Active begun = fault.begun();
-    unrelayed.keySet().removeIf(Socket::isClosed);
-    unrelayed.values().forEach(fault::warnIfBypassed);
-    return begun;
-  }
-
-  void noteUnrelayed(TaskId task, Socket socket) {
-    unrelayed.keySet().removeIf(Socket::isClosed);
-    unrelayed.put(socket, task);
-    active.all().forEach(fault -> fault.warnIfBypassed(task));
+    return fault.begun();
   }
 }

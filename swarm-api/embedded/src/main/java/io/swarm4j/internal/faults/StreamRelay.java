@@ -23,6 +23,7 @@ final class StreamRelay implements RelayLoop.Relay {
   private final End client;
   private final End server;
   private final CompletableFuture<Boolean> dialled = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private @Nullable InetSocketAddress calling;
   private boolean closed;
 
@@ -41,6 +42,10 @@ final class StreamRelay implements RelayLoop.Relay {
    */
   CompletableFuture<Boolean> dialled() {
     return dialled;
+  }
+
+  CompletableFuture<?> ended() {
+    return ended;
   }
 
   /** Attaches the accepted connection of the calling task to this relay. */
@@ -132,6 +137,7 @@ final class StreamRelay implements RelayLoop.Relay {
       client.close(reset);
       server.close(reset);
       dialled.complete(true);
+      ended.complete(true);
     }
   }
 

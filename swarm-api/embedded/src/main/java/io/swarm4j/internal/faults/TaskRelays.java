@@ -3,15 +3,19 @@ package io.swarm4j.internal.faults;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.PortMap;
 import io.swarm4j.agent.internal.Relays;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.faults.LocalTasks.LocalTask;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.network.internal.BackendRelays;
+import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -94,6 +99,33 @@ final class TaskRelays implements BackendRelays {
   InetSocketAddress openProxy() throws IOException {
     return call(
         result -> result.complete(SocksProxy.open(loop, new NamedRoutes(routes), this::relay)));
+  }
+
+  /**
+   * Returns a connection that carries the data of the application's connection to a task, subject
+   * to the faults between the two.
+   */
+  Socket relayed(Peer task, Socket direct, ThreadFactory threads) throws IOException {
+    SocketBridge bridge = new SocketBridge(direct, threads);
+    Route route =
+        new Route(
+            Peer.ofApplication(task.node()), task, Route.Kind.DIRECT, null, null, bridge.address());
+    Socket socket = new Socket(Proxy.NO_PROXY);
+    try {
+      InetSocketAddress entrance =
+          call(result -> {
+            StreamRelay relay = relay(route);
+            Callbacks.thenRun(relay.ended(), () -> Closeables.quietly(bridge));
+            result.complete(RelayPort.single(loop, relay).address());
+          });
+      socket.setTcpNoDelay(true);
+      socket.connect(entrance);
+      return socket;
+    } catch (IOException | RuntimeException failure) {
+      Closeables.quietly(socket);
+      Closeables.quietly(bridge);
+      throw failure;
+    }
   }
 
   private StreamRelay relay(Route route) {

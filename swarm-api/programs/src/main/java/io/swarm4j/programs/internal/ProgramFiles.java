@@ -128,11 +128,15 @@ final class ProgramFiles {
   private Path source(Mount mount, Map<String, String> env) throws IOException {
     if (mount.type() == Mount.MountType.BIND) {
       Path source = Path.of(Objects.requireNonNull(mount.source()));
-      if (Files.exists(source) || mount.target().equals(mount.source())) {
+      if (mount.readOnly() && (Files.isRegularFile(source) || Files.isDirectory(source))) {
+        Path name = Objects.requireNonNullElse(source.getFileName(), Path.of("root"));
+        return ReadOnlyCopy.of(source, Files.createTempDirectory(folder, "mount").resolve(name));
+      } else if (Files.exists(source) || mount.target().equals(mount.source())) {
         return source;
       } else if (ComposeProject.includes(context.service())) {
         // Creates the missing bind source, as Docker Compose does.
-        return Files.createDirectories(source);
+        Files.createDirectories(source);
+        return source(mount, env);
       }
       throw ProgramTask.failure("bind source path does not exist: " + source + "; create it");
     }

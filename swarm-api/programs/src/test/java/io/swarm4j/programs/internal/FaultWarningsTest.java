@@ -1,6 +1,7 @@
 package io.swarm4j.programs.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.Faults;
 import io.swarm4j.Program;
@@ -9,6 +10,7 @@ import io.swarm4j.agent.jvm.JvmTask;
 import io.swarm4j.compose.ComposeOptions;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -77,22 +79,31 @@ class FaultWarningsTest {
     assertThat(faults.warnings()).singleElement().asString().contains("affected no connection");
   }
 
-  @Test
-  void aNetworkFaultWarnsAboutNewAndOpenConnectionsThatBypassIt() throws IOException {
-    deploy("db: {image: server}");
-    swarm.services().connect("s_db", PORT).close();
-    try (var isolation = faults.isolation("db")) {
-      swarm.services().connect("s_db.1", PORT).close();
-      assertThat(faults.warnings()).isEmpty();
+  private static void assertNoEcho(Socket socket) throws IOException {
+    socket.setSoTimeout(300);
+    socket.getOutputStream().write(7);
+    assertThatThrownBy(() -> socket.getInputStream().read())
+        .isInstanceOf(SocketTimeoutException.class);
+  }
 
-      try (Socket open = swarm.services().connect("s_db", PORT);
-          var muteness = faults.muteness("db")) {
-        assertThat(faults.warnings())
-            .satisfiesExactly(
-                warning -> assertThat(warning).contains("isolation", "Services.connect"),
-                warning -> assertThat(warning).contains("muteness", "Services.connect"));
+  @Test
+  void aConnectionToAServiceMeetsItsFaultsButAConnectionToASlotDoesNot() throws IOException {
+    deploy("db: {image: server}");
+    try (Socket open = swarm.services().connect("s_db", PORT)) {
+      open.getOutputStream().write(1);
+      assertThat(open.getInputStream().read()).isEqualTo(1);
+
+      try (var _ = faults.isolation("db");
+          Socket slot = swarm.services().connect("s_db.1", PORT)) {
+        assertNoEcho(open);
+        slot.getOutputStream().write(2);
+        assertThat(slot.getInputStream().read()).isEqualTo(2);
       }
+
+      open.setSoTimeout(0);
+      assertThat(open.getInputStream().read()).isEqualTo(7);
     }
+    assertThat(faults.warnings()).isEmpty();
   }
 
   @Test
