@@ -7,6 +7,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.Trouble;
 import io.swarm4j.raft.internal.ratis.Appenders;
 import io.swarm4j.raft.internal.ratis.Division;
+import io.swarm4j.raft.internal.ratis.TransportInitializer;
 import io.swarm4j.store.Log.Replica;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.ReplicatedLog;
@@ -85,6 +86,7 @@ public final class RaftLog implements ReplicatedLog {
 
   /** Creates a log whose group, if {@code fixedVoters} is true, never adds or removes a member. */
   RaftLog(RaftOptions options, boolean fixedVoters) {
+    TransportInitializer.requireUnsafe();
     this.fixedVoters = fixedVoters;
     this.options = options;
     this.seal = new Seal(options.keys().ring(), Chance.secure(), new FetchedKeys(options));

@@ -42,6 +42,7 @@ import io.swarm4j.raft.RaftTiming;
 import io.swarm4j.raft.RecoveryPlan;
 import io.swarm4j.raft.internal.ratis.SharedThreads;
 import io.swarm4j.raft.internal.ratis.TlsProvider;
+import io.swarm4j.raft.internal.ratis.TransportInitializer;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.security.CertificateIssuer;
 import io.swarm4j.store.seal.UnlockKey;
@@ -170,8 +171,8 @@ public final class SwarmNodeBuilder {
    * @param secret a random text of at least 16 characters
    * @param alsoAccepted up to three additional secrets that are accepted as well
    * @return this builder
-   * @throws io.swarm4j.model.InvalidSpecException if a secret is too short or is an unresolved
-   *     placeholder, or if there are more than four secrets
+   * @throws io.swarm4j.model.InvalidSpecException if a secret is too short, if {@code secret} is a
+   *     file name or an unexpanded variable, or if there are more than four secrets
    * @since 0.3.0
    */
   public SwarmNodeBuilder secret(String secret, String... alsoAccepted) {
@@ -668,6 +669,9 @@ public final class SwarmNodeBuilder {
    */
   public SwarmNode start() {
     checkMembership();
+    if (members != null) {
+      TransportInitializer.requireUnsafe();
+    }
     boolean rehearses = NodeDirectory.isRehearsal(directory);
     NodeSettings settings = rehearses ? Rehearsal.isolate(settings()) : settings();
     new WorkerOverview(addedRuntimes, time.now())
