@@ -329,6 +329,7 @@
                   <exclude>io.swarm4j.network.ipam.SubnetAllocator$Clash#SubnetAllocator$Clash(*,*,*)</exclude>
                   <exclude>io.swarm4j.scheduler.Explanation#Explanation(*,*,*,*,*)</exclude>
                   <exclude>io.swarm4j.spring.SwarmProperties#SwarmProperties(*,*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.spring.SwarmProperties#SwarmProperties(*,*,*,*,*,*,*)</exclude>
                   <exclude>io.swarm4j.store.StoreCounts#StoreCounts(*,*,*)</exclude>
                   <exclude>io.swarm4j.store.StoreCounts#StoreCounts(*,*,*,*)</exclude>
                 </excludes>

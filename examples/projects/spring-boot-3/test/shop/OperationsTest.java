@@ -36,7 +36,7 @@ class OperationsTest {
 
   @EnableAutoConfiguration
   static class Office {
-    @Cron("0 0 0 29 2 *")
+    @Cron(value = "0 0 0 29 2 *", zone = "UTC")
     void report(Call call) throws InterruptedException {
       call.awaitEnd();
     }
@@ -56,6 +56,7 @@ class OperationsTest {
     context =
         new SpringApplicationBuilder(Office.class)
             .properties("server.port=0", "server.address=127.0.0.1", "server.shutdown=immediate")
+            .properties("swarm4j.queue-in-memory=true")
             .properties(properties)
             .run();
     swarm = context.getBean(Swarm.class);

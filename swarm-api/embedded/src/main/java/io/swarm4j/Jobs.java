@@ -201,6 +201,8 @@ public interface Jobs {
    *     some nodes need an upgrade
    * @throws io.swarm4j.model.UnavailableException if no leader has confirmed the request, which may
    *     still have been stored
+   * @throws io.swarm4j.model.SwarmException if the swarm has no data directory, unless it was built
+   *     with {@link Swarm.Builder#queueInMemory}
    * @since 0.10.0
    */
   default String enqueue(String job, Map<String, String> parameters) {
@@ -219,6 +221,8 @@ public interface Jobs {
    *     no key
    * @return the id of the new request, or empty if nothing was added because a waiting or running
    *     request has the key. A blocked request gives up its key, and is kept as failed
+   * @throws io.swarm4j.model.ConflictException if the request that has the key is already running
+   *     with other parameters
    * @since 0.10.0
    */
   default Optional<String> enqueue(

@@ -338,7 +338,7 @@ public final class Swarm implements AutoCloseable {
    * request must then have the same content, which consists of the calls on the transaction and
    * their arguments, up to and including the first read. To distinguish requests that differ only
    * after their first read, use {@link #transact(String, String, Consumer)}. The swarm keeps a
-   * request id for 24 hours, or less if it has more than 100,000 ids.
+   * request id for 24 hours, and refuses a new id if it has as many as its heap allows.
    *
    * <p>See {@code docs/records.md} in the manual.
    *
@@ -901,6 +901,7 @@ public final class Swarm implements AutoCloseable {
     private @Nullable Path dataDirectory;
     private boolean network = true;
     private boolean localhost;
+    private boolean queueInMemory;
     private boolean faults;
     private boolean closesOnExit;
     private boolean detachesOnExit;
@@ -1189,6 +1190,19 @@ public final class Swarm implements AutoCloseable {
     }
 
     /**
+     * Lets a swarm without a {@linkplain #dataDirectory data directory} accept {@linkplain
+     * Jobs#enqueue enqueued requests}, which it then loses when it closes. By default, such a swarm
+     * refuses them, unless it is simulated.
+     *
+     * @return this builder
+     * @since 0.13.0
+     */
+    public Builder queueInMemory() {
+      queueInMemory = true;
+      return this;
+    }
+
+    /**
      * Makes a shutdown hook {@linkplain Swarm#close() close} the swarm when the JVM exits, for
      * example after Ctrl-C or at the end of {@code main}. Closing or detaching the swarm removes
      * the hook. By default, there is no hook.
@@ -1418,6 +1432,7 @@ public final class Swarm implements AutoCloseable {
               .placement(placement)
               .network(network && Times.isReal(time))
               .localhost(localhost)
+              .queueInMemory(queueInMemory)
               .faults(faults)
               .startTimeout(startTimeout)
               .access(access)

@@ -307,7 +307,7 @@ public final class Workers implements RuntimeFactory {
     /**
      * Lets a scheduled job skip the due times that pass while the cluster is down or has no leader.
      * A run counts as missed when it is more than a minute late, or a later run is due as well. By
-     * default, up to 100 missed runs are made up.
+     * default, all missed runs are made up.
      *
      * @param name the name of a scheduled job that has already been added
      * @return this builder

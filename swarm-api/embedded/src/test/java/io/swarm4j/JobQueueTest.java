@@ -9,6 +9,7 @@ import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.ConfigReference;
 import io.swarm4j.model.ConfigSpec;
+import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobRun;
@@ -116,7 +117,10 @@ class JobQueueTest {
     assertThat(jobs.enqueue("WORK", who("b"), null, "k")).isEmpty();
 
     assertThat(jobs.rescheduleRequest("work", "k", in(-1))).isTrue();
-    assertThat(jobs.enqueue("work", who("c"), null, "k")).isEmpty();
+    assertThat(jobs.enqueue("work", who("a"), null, "k")).isEmpty();
+    assertThatThrownBy(() -> jobs.enqueue("work", who("c"), null, "k"))
+        .isInstanceOf(ConflictException.class)
+        .hasMessageContaining("other parameters");
     assertThat(jobs.cancelRequest("work", "k")).isFalse();
     sim.pass(MINUTE);
 

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,7 +66,7 @@ class QueuedWorkersTest {
             .job("work", List.of(), code)
             .customize("work", spec -> spec.withRestart(once))
             .build();
-    return Swarm.builder().network(false).declare(workers).start();
+    return Swarm.builder().network(false).queueInMemory().declare(workers).start();
   }
 
   private static void awaitFailedRequest(Swarm swarm) {
@@ -75,19 +74,31 @@ class QueuedWorkersTest {
   }
 
   @Test
-  void anOversizedResultFailsOnlyACall() {
-    AtomicInteger attempts = new AtomicInteger();
-    try (Swarm swarm = start(call -> attempts.incrementAndGet() + "x".repeat(20_000))) {
+  void anOversizedResultFailsItsRun() {
+    try (Swarm swarm = start(call -> "x".repeat(20_000))) {
       swarm.jobs().enqueue("work", Map.of());
-      assertThat(swarm.await(view -> swarm.jobs().queues().isEmpty(), LIMIT)).isTrue();
+      awaitFailedRequest(swarm);
       int run = swarm.jobs().run("work", Map.of()).iteration();
 
-      assertThat(swarm.jobs().await("work", run, LIMIT).state()).isEqualTo(JobRun.State.COMPLETED);
-      assertThat(log).contains("its result is dropped", "20001 bytes");
+      assertThat(swarm.jobs().await("work", run, LIMIT).state()).isEqualTo(JobRun.State.FAILED);
       assertThatThrownBy(() -> swarm.jobs().call("work", Map.of(), LIMIT))
           .isInstanceOf(ConflictException.class)
           .hasMessageContaining("16384 bytes");
-      assertThat(attempts).hasValue(3);
+    }
+  }
+
+  @Test
+  void aSwarmInMemoryRefusesARequestThatItWouldLose() {
+    Workers workers = Workers.builder().job("work", List.of(), call -> "done").build();
+    try (Swarm swarm = Swarm.builder().network(false).declare(workers).start()) {
+      assertThatThrownBy(() -> swarm.jobs().enqueue("work", Map.of()))
+          .hasMessageContainingAll("dataDirectory", "queueInMemory()");
+      assertThatThrownBy(
+              () -> swarm.transact("order", tx -> tx.enqueue("work", Map.of(), null, "k")))
+          .hasMessageContaining("queueInMemory()");
+
+      assertThat(swarm.jobs().queues()).isEmpty();
+      assertThat(swarm.jobs().call("work", Map.of(), LIMIT)).isEqualTo("done");
     }
   }
 
@@ -160,7 +171,7 @@ class QueuedWorkersTest {
             .job("work", List.of(), deaf)
             .customize("work", spec -> spec.withStopGrace(Duration.ZERO))
             .build();
-    try (Swarm swarm = Swarm.builder().network(false).declare(workers).start()) {
+    try (Swarm swarm = Swarm.builder().network(false).queueInMemory().declare(workers).start()) {
       swarm.jobs().enqueue("work", Map.of());
       begun.await();
       swarm.jobs().cancel("work", 1);

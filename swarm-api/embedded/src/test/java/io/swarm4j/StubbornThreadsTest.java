@@ -60,6 +60,7 @@ class StubbornThreadsTest {
     try (Swarm swarm =
         Swarm.builder()
             .network(false)
+            .queueInMemory()
             .image("work", task -> work(task.env("who").orElseThrow()))
             .start()) {
       swarm
@@ -92,7 +93,7 @@ class StubbornThreadsTest {
                     spec.withStopGrace(Duration.ZERO)
                         .withJob(spec.effectiveJob().withConcurrentRuns(1)))
             .build();
-    try (Swarm swarm = Swarm.builder().network(false).declare(workers).start()) {
+    try (Swarm swarm = Swarm.builder().network(false).queueInMemory().declare(workers).start()) {
       String stuck = block(swarm);
 
       assertThatThrownBy(() -> swarm.jobs().discardRequest("work", stuck))
@@ -122,7 +123,7 @@ class StubbornThreadsTest {
                   return "";
                 })
             .build();
-    try (Swarm swarm = Swarm.builder().network(false).declare(workers).start()) {
+    try (Swarm swarm = Swarm.builder().network(false).queueInMemory().declare(workers).start()) {
       swarm.jobs().call("work", Map.of(), LIMIT);
       for (int trial = 0; trial < 5; trial++) {
         int run = swarm.jobs().run("work", Map.of()).iteration();

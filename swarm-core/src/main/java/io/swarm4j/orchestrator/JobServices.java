@@ -11,7 +11,6 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.model.internal.ChangePolicies;
 import io.swarm4j.model.internal.ImageNodes;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.RestartNotice;
@@ -137,8 +136,9 @@ final class JobServices {
     }
     Service noticed = tx.put(service.withJob(status.withSpecVersion(service.specVersion())));
     ServiceSpec former = service.job() == null ? null : service.specAt(status.specVersion());
-    boolean onlyPolicies = former != null && ChangePolicies.differAlone(former, service.spec());
-    if (onlyPolicies || !service.spec().effectiveJob().runsAtOnce()) {
+    boolean keepsRun =
+        former != null && JobWrites.keepsRun(former, service.spec(), !status.active().isEmpty());
+    if (keepsRun || !service.spec().effectiveJob().runsAtOnce()) {
       return noticed;
     }
     for (JobRun old : status.active()) {

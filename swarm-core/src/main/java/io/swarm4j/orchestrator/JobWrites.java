@@ -7,8 +7,10 @@ import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.ChangePolicies;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.Transaction;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +43,21 @@ public final class JobWrites {
   static JobStatus status(Transaction tx, Service service) {
     JobStatus status = service.job();
     return status != null ? status : new JobStatus(0, tx.now(), 0, null, List.of(), List.of());
+  }
+
+  /**
+   * Checks whether a new spec of a job asks for no new run, because only the labels of the service
+   * or the change policies differ. A label of Swarm4J can change how a task runs, so it restarts a
+   * run that is still active.
+   */
+  static boolean keepsRun(ServiceSpec ran, ServiceSpec next, boolean active) {
+    return !ran.equals(next) && withoutNotes(ran, active).equals(withoutNotes(next, active));
+  }
+
+  private static ServiceSpec withoutNotes(ServiceSpec spec, boolean active) {
+    Map<String, String> labels = new TreeMap<>(spec.labels());
+    labels.keySet().removeIf(key -> !active || !key.startsWith("swarm4j."));
+    return ChangePolicies.reset(spec).withLabels(labels);
   }
 
   /** Checks whether the job is not paused, and its concurrency settings allow another run now. */

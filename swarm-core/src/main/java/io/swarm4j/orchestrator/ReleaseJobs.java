@@ -7,7 +7,6 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.model.internal.ChangePolicies;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.ReleaseLabels;
 import io.swarm4j.model.internal.WorkerLabels;
@@ -211,7 +210,7 @@ final class ReleaseJobs {
             && ran != null
             && last.iteration() >= from
             && (last.specVersion() == job.specVersion()
-                || ChangePolicies.differAlone(ran, job.spec()))
+                || JobWrites.keepsRun(ran, job.spec(), last.isActive()))
         ? last
         : null;
   }

@@ -35,6 +35,7 @@ public record SwarmOptions(
     ClusterSpec cluster,
     PlacementOptions placement,
     @Nullable Path dataDirectory,
+    boolean queueInMemory,
     boolean network,
     boolean localhost,
     boolean faults,

@@ -163,9 +163,7 @@ final class BeanWorkers
   @Override
   public void afterSingletonsInstantiated() {
     PropertyCheck properties = new PropertyCheck(context.getEnvironment());
-    if (hasMember(beans)) {
-      properties.rejectUnknownClusterProperties();
-    }
+    properties.reject();
     properties.warn();
     beans.getBeanProvider(ObservationRegistry.class).ifUnique(gate::observeWith);
     forEachMethod(method -> method.getAnnotations().length > 0, WorkerWarnings::checkImport);

@@ -10,6 +10,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.core.annotation.AliasFor;
+import org.springframework.test.context.TestPropertySource;
 
 /**
  * Runs a Spring Boot test whose context contains only the auto-configured swarm, without the
@@ -38,6 +39,7 @@ import org.springframework.core.annotation.AliasFor;
 @Inherited
 @SpringBootTest(classes = SpringSwarmTest.Nothing.class, webEnvironment = WebEnvironment.NONE)
 @ImportAutoConfiguration(SwarmAutoConfiguration.class)
+@TestPropertySource(properties = "swarm4j.queue-in-memory=true")
 public @interface SpringSwarmTest {
 
   /**

@@ -59,11 +59,9 @@ public class SwarmAutoConfiguration {
       SwarmProperties settings,
       ListableBeanFactory beans,
       ObjectProvider<SwarmCustomizer> customizers) {
-    if (!BeanWorkers.hasMember(beans)) {
-      beans
-          .getBeanProvider(ConfigurableEnvironment.class)
-          .ifUnique(environment -> new PropertyCheck(environment).rejectMisplacedMembers());
-    }
+    beans
+        .getBeanProvider(ConfigurableEnvironment.class)
+        .ifUnique(environment -> new PropertyCheck(environment).reject());
     Swarm.Builder builder =
         Swarm.builder()
             .name(settings.name().isBlank() ? "swarm" : settings.name())
@@ -72,6 +70,9 @@ public class SwarmAutoConfiguration {
             .publishOnLocalhost(settings.publishOnLocalhost());
     if (settings.dataDirectory() != null) {
       builder.dataDirectory(settings.dataDirectory());
+    }
+    if (settings.queueInMemory()) {
+      builder.queueInMemory();
     }
     beans.getBeanProvider(AdjustableTime.class).ifAvailable(builder::time);
     forEachImage(beans, builder::image);

@@ -22,6 +22,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     io.swarm4j.Swarm.Builder#docker()}; the default is false. This component exists since 0.11.0
  * @param detach whether the containers keep running when the application ends, as with {@link
  *     io.swarm4j.Swarm#detach()}; the default is false. This component exists since 0.11.0
+ * @param queueInMemory whether a swarm without a data directory accepts enqueued requests, which it
+ *     loses when it closes; the default is false. This component exists since 0.13.0
  * @since 0.2.0
  */
 @ConfigurationProperties("swarm4j")
@@ -32,7 +34,8 @@ public record SwarmProperties(
     @Nullable Path dataDirectory,
     @DefaultValue("true") boolean publishOnLocalhost,
     @DefaultValue("false") boolean docker,
-    @DefaultValue("false") boolean detach) {
+    @DefaultValue("false") boolean detach,
+    @DefaultValue("false") boolean queueInMemory) {
 
   /**
    * Creates the properties. Spring binds them through this constructor.
@@ -44,6 +47,7 @@ public record SwarmProperties(
    * @param publishOnLocalhost whether published ports are also opened on 127.0.0.1
    * @param docker whether images that are not beans run as containers
    * @param detach whether the containers keep running when the application ends
+   * @param queueInMemory whether a swarm without a data directory accepts enqueued requests
    * @since 0.11.0
    */
   @ConstructorBinding

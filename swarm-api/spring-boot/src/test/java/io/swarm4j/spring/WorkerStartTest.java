@@ -39,6 +39,7 @@ class WorkerStartTest {
   private static AnnotationConfigApplicationContext lazy(Class<?> application) {
     AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
     context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
+    TestPropertyValues.of("swarm4j.queue-in-memory=true").applyTo(context);
     context.register(application, SwarmAutoConfiguration.class);
     context.refresh();
     return context;

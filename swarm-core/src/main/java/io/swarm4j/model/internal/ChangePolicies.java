@@ -58,9 +58,4 @@ public final class ChangePolicies {
   public static ServiceSpec reset(ServiceSpec spec) {
     return spec.withTask(spec.task().withContainer(reset(spec.task().container())));
   }
-
-  /** Checks whether two specs differ in their change policies, and in nothing else. */
-  public static boolean differAlone(ServiceSpec one, ServiceSpec other) {
-    return !one.equals(other) && reset(one).equals(reset(other));
-  }
 }

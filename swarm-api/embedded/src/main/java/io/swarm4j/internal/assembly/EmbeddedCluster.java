@@ -166,7 +166,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
       this.host = new Host(options, watchLoop, this, this, network);
       resources.own(host.taskAccess());
       if (faults != null) {
-        host.taskAccess().onServiceConnection(faults::noteUnrelayed);
+        host.taskAccess().routeConnectionsThrough(faults::relayed);
       }
     } catch (Throwable failed) {
       Closeables.undoAfter(failed, resources::close);

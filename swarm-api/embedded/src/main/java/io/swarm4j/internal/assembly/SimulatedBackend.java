@@ -4,6 +4,7 @@ import io.swarm4j.NodeOptions;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.NodeAccess;
@@ -148,7 +149,6 @@ public final class SimulatedBackend implements StateAccess, NodeAccess {
   @Override
   public void close(Facade facade, Duration limit) {
     facade.release();
-    cluster.close();
-    watchLoop.close();
+    Closeables.runAll(cluster::close, watchLoop::close);
   }
 }

@@ -1,14 +1,17 @@
 package io.swarm4j.internal.jobs;
 
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.admission.RecordLimits;
 import io.swarm4j.model.Check;
+import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.WorkerLabels;
@@ -17,6 +20,7 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.QueuedRequest;
 import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.store.internal.RequestTable;
+import io.swarm4j.time.internal.Times;
 import io.swarm4j.write.internal.Premise;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,6 +49,15 @@ public final class NewRequest {
       Map<String, String> parameters,
       @Nullable Instant due,
       @Nullable String key) {
+    SwarmOptions options = host.options();
+    if (options.dataDirectory() == null
+        && !options.queueInMemory()
+        && Times.isReal(options.time())) {
+      throw new SwarmException(
+          "no request for job "
+              + job
+              + " was stored, because a swarm without a data directory would lose it at its next stop. Set Swarm.Builder.dataDirectory or swarm4j.data-directory, or accept that loss with queueInMemory() or swarm4j.queue-in-memory=true");
+    }
     Check check = Check.of("Jobs").present(job, "job");
     parameters.forEach((name, value) -> check.present(value, "parameters." + name));
     check.orThrow();
@@ -121,6 +134,24 @@ public final class NewRequest {
         && !QueueReport.whyBlocked(
                 scope, scope.serviceNamed(job), List.copyOf(other.arguments().keySet()))
             .isEmpty();
+  }
+
+  /**
+   * Refuses this request if a running request has its key and other parameters. That run cannot do
+   * this request's work, which would be lost.
+   */
+  public void requireSameIfRunning(State scope) {
+    if (target(scope.confinedTo()).find(scope) instanceof StoredRecord holder) {
+      QueuedRequest other = QueuedRequest.of(holder);
+      if (other.progress().attempt() != null
+          && !JobVariables.arguments(other.arguments()).equals(arguments)) {
+        throw new ConflictException(
+            ConflictException.Kind.EXISTS,
+            "no request for job "
+                + job
+                + " was stored, because its key belongs to a request that is already running with other parameters; enqueue it again when that run has ended, or use another key");
+      }
+    }
   }
 
   /**

@@ -268,6 +268,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
     Premise.Key target = request.target(scope);
     boolean free = !request.hasKey() || request.getsKey(draft.read(target).in(scope));
     if (request.hasKey()) {
+      request.requireSameIfRunning(draft.read(target).in(scope));
       // A deployment can block or unblock the key's holder without changing its record.
       draft.assume(state -> request.getsKey(state.in(scope)));
     }

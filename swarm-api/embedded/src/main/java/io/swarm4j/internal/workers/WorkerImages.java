@@ -9,7 +9,6 @@ import io.swarm4j.agent.internal.StopState;
 import io.swarm4j.agent.internal.Unwinding;
 import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.agent.jvm.JvmTask;
-import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
@@ -222,28 +221,12 @@ public final class WorkerImages {
         if (isHeld()) {
           String result = code.apply(this);
           if (!stopObserved && !(task() instanceof StopState state && state.isStopObserved())) {
-            finishWith(Objects.requireNonNullElse(result, ""));
+            task().result(Objects.requireNonNullElse(result, ""));
           }
         }
       } finally {
         returned.countDown();
         ending.countDown();
-      }
-    }
-
-    /** Marks the work as done. Only a call fails if its result is too large. */
-    private void finishWith(String result) {
-      try {
-        task().result(result);
-      } catch (InvalidSpecException tooLarge) {
-        if (JobVariables.isCall(task().env())) {
-          throw tooLarge;
-        }
-        LOG.warn(
-            "worker {} has completed, but its result is dropped: {}",
-            task().name(),
-            tooLarge.getMessage());
-        task().result("");
       }
     }
 
