@@ -161,7 +161,9 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
 
   @Override
   public boolean claimsPorts() {
-    return plane.running() == null ? nodeNetworks.claimsPorts() : options.localhost();
+    return plane.running() == null
+        ? nodeNetworks.claimsPorts()
+        : options.localhost() || options.usesOnlyDocker();
   }
 
   /**
