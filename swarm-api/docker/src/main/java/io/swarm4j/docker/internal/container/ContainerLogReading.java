@@ -47,6 +47,9 @@ public final class ContainerLogReading implements AutoCloseable {
    */
   private static final int RECENT_LINES = 200;
 
+  /** The size at which the engine splits a long line into messages. */
+  private static final int MESSAGE_BYTES = 16 * 1024;
+
   private enum Mode {
     /** Reads the existing lines for a reader that does not follow. */
     ONCE,
@@ -270,6 +273,7 @@ public final class ContainerLogReading implements AutoCloseable {
     private Timer silence = Timer.NONE;
     private boolean begun;
     private long waitingSince;
+    private long messages;
     private volatile boolean replaced;
 
     All(Mode mode, boolean recent) {
@@ -311,6 +315,7 @@ public final class ContainerLogReading implements AutoCloseable {
           deliver(line);
         }
       }
+      messages += 1 + line.bytes().length / MESSAGE_BYTES;
       waitingSince = tools.loop().nanoTime();
     }
 
@@ -319,7 +324,7 @@ public final class ContainerLogReading implements AutoCloseable {
       Instant latest = position.latest().orElse(Instant.MAX);
       return line.at().isAfter(checkedUntil)
           && line.at().isAfter(latest)
-          && risk().isSuspect(Duration.between(latest, line.at()), waited);
+          && risk().isSuspect(Duration.between(latest, line.at()), waited, messages);
     }
 
     private void replaceBy(Mode nextMode, boolean onlyRecent) {

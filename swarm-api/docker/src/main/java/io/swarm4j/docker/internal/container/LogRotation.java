@@ -24,7 +24,8 @@ public record LogRotation(long fileBytes, int count) {
     Map<String, String> options = new LinkedHashMap<>();
     options.put("max-size", Long.toString(fileBytes));
     options.put("max-file", Integer.toString(count));
-    options.put("compress", Boolean.toString(count > 1 && fileBytes >= DEFAULT.fileBytes));
+    // Docker 20.10 silently skips compressed files while several clients read a log.
+    options.put("compress", "false");
     return new LogDriver("local", options);
   }
 }

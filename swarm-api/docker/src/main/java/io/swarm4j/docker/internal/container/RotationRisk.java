@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An engine whose follower is behind by a whole log file jumps to the current file, and tells
  * nobody. The timestamps then advance by at least the time in which a file can be written, although
  * the reader has hardly waited. If the reader has waited for that time, the container was silent.
+ * After a backlog the wait proves nothing, because a busy engine may have caused it.
  *
  * @param fileBytes the size at which the engine starts a new file
  */
@@ -24,6 +25,11 @@ record RotationRisk(long fileBytes) {
 
   /** A smaller file can fill before the engine's idle follower wakes, so a wait proves nothing. */
   private static final long SMALL_FILE_BYTES = 1 << 20;
+
+  /**
+   * An engine buffers 4,096 messages before it falls behind, so fewer than these are no backlog.
+   */
+  private static final int BACKLOG_MESSAGES = 2000;
 
   /** The default of the driver {@code local}, and of the cache of drivers that cannot be read. */
   private static final long DEFAULT_FILE_BYTES = 20_000_000;
@@ -48,9 +54,12 @@ record RotationRisk(long fileBytes) {
    *
    * @param advance the time between the timestamps of the line and its predecessor
    * @param waited how long the reader has waited for the line
+   * @param messages how many of the engine's messages the stream has delivered
    */
-  boolean isSuspect(Duration advance, Duration waited) {
+  boolean isSuspect(Duration advance, Duration waited, long messages) {
     return advance.compareTo(Duration.ofNanos(fileBytes / BYTES_PER_NANO)) >= 0
-        && (fileBytes < SMALL_FILE_BYTES || waited.compareTo(advance.dividedBy(2)) < 0);
+        && (fileBytes < SMALL_FILE_BYTES
+            || messages >= BACKLOG_MESSAGES
+            || waited.compareTo(advance.dividedBy(2)) < 0);
   }
 }
