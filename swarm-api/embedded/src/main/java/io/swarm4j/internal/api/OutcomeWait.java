@@ -350,7 +350,9 @@ final class OutcomeWait {
     for (ServiceId id : services) {
       Convergences present = convergenceOf(view, id);
       Convergence outcome =
-          host.state().isLed() ? judgeInStack(present, id) : present.leaderless(id, waited);
+          host.state().isLed()
+              ? judgeInStack(present, id)
+              : present.leaderless(id, waited, host.state().logFailures());
       if (hasYetToComplete(outcome) && outcome instanceof Convergence.Converged running) {
         String text = "it still runs, but is expected to complete; check its log, or wait longer";
         Convergence.Problem problem =

@@ -20,6 +20,7 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.internal.ImageSupport;
 import io.swarm4j.model.internal.ReleaseLabels;
@@ -41,6 +42,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -374,13 +376,16 @@ public record Convergences(
    * result names the missing leader as the problem and ignores the task statuses, which may be
    * outdated.
    */
-  public Convergence leaderless(ServiceId id, Duration waited) {
+  public Convergence leaderless(ServiceId id, Duration waited, List<UnavailableException> causes) {
     Service service = view.service(id);
     if (service == null || service.isRemoved()) {
       return new Convergence.Removed();
     }
-    Problem problem =
-        new Problem(null, service.name(), TaskState.RUNNING, null, "no manager leads the swarm");
+    String text =
+        causes.stream()
+            .map(cause -> "; " + cause.getMessage())
+            .collect(Collectors.joining("", "no manager leads the swarm", ""));
+    Problem problem = new Problem(null, service.name(), TaskState.RUNNING, null, text);
     return new Convergence.TimedOut(
         waited, 0, TaskTally.wanted(view, service, placement.eligibility()), List.of(problem));
   }
