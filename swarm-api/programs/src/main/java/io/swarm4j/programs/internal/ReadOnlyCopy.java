@@ -82,7 +82,7 @@ final class ReadOnlyCopy extends SimpleFileVisitor<Path> {
       } else {
         Files.createSymbolicLink(placeOf(file), file);
       }
-    } catch (NoSuchFileException _) {
+    } catch (NoSuchFileException deleted) {
       // The file was deleted in the meantime.
     }
     return FileVisitResult.CONTINUE;
