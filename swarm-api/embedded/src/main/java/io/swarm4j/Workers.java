@@ -5,6 +5,7 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.agent.jvm.JvmRuntime;
+import io.swarm4j.internal.admission.LabelCheck;
 import io.swarm4j.internal.workers.Declaration;
 import io.swarm4j.internal.workers.WorkerImages;
 import io.swarm4j.internal.workers.WorkerSpecs;
@@ -415,6 +416,7 @@ public final class Workers implements RuntimeFactory {
     public Workers build() {
       Map<String, JvmImage> code = new TreeMap<>();
       for (ServiceSpec spec : specs.values()) {
+        LabelCheck.declared(spec);
         String image = spec.task().container().image();
         code.put(image, Objects.requireNonNull(images.get(image)).create(spec));
       }

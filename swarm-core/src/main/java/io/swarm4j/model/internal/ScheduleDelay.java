@@ -1,6 +1,7 @@
 package io.swarm4j.model.internal;
 
 import io.swarm4j.model.JobRun;
+import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
@@ -62,17 +63,18 @@ public record ScheduleDelay(Duration lag, String cause, List<Task> stuck) {
     if (!status.waiting().isEmpty()) {
       Instant due = status.waiting().get(0);
       int count = status.waiting().size();
+      // The status lists only the first runs of a backlog, and the log has stated its size.
+      boolean backlog =
+          service.spec().effectiveJob().schedule().missedRuns() == JobSchedule.MissedRuns.RUN_ALL;
       return new ScheduleDelay(
           since(due, now),
           (count == 1
                   ? "the run that was due at " + due + " waits"
-                  : (count >= 100 ? "at least " : "")
-                      + count
-                      + " runs wait, the first since "
-                      + due)
+                  : (backlog ? "at least " : "") + count + " runs wait, the first since " + due)
               + ", because "
               + busy
-              + "; shorten the runs, set a deadline, or let the schedule skip overlapping runs",
+              + "; shorten the runs, set a deadline, or let the schedule skip overlapping runs"
+              + (backlog ? " and missed runs (skipMissedRuns)" : ""),
           stuck);
     }
     if (status.runs().get(0).state() == JobRun.State.SKIPPED) {

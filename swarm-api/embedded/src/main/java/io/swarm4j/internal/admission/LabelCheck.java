@@ -83,6 +83,16 @@ public final class LabelCheck {
     added(Check.of("NodeSpec"), NODE, "labels", labels, before::containsKey).orThrow();
   }
 
+  /**
+   * Throws if a declared worker has a label without effect, for which the leader would refuse its
+   * service.
+   */
+  public static void declared(ServiceSpec spec) {
+    Check check = Check.of("worker " + spec.name());
+    service(check, spec, List.of());
+    check.orThrow();
+  }
+
   static void network(Map<String, String> labels) {
     added(Check.of("NetworkSpec"), "network", "labels", labels, _ -> false).orThrow();
   }

@@ -58,7 +58,7 @@ record RequestIdLimit(long limit) {
                   + Printable.line(receipt.name())
                   + " is refused, and nothing was changed, because the swarm keeps each id for 24 hours and has reached its limit of "
                   + limit
-                  + " ids. Give the managers a larger heap, omit the id where a request is never repeated, or try again when older ids have expired");
+                  + " ids. Give the managers a larger heap, write single records with put or update, which need no id, or try again when older ids have expired");
         }
       }
     }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -50,10 +51,18 @@ final class SocketBridge implements AutoCloseable {
         return;
       }
     } catch (IOException _) {
-      Closeables.quietly(() -> near.setSoLinger(true, 0));
+      reset(near);
     }
     Closeables.quietly(near);
     Closeables.quietly(far);
+  }
+
+  private static void reset(Socket socket) {
+    try {
+      socket.setSoLinger(true, 0);
+    } catch (SocketException _) {
+      // The other direction has already closed the socket.
+    }
   }
 
   /** Stops listening. A connection that was accepted ends with either of its sides. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.swarm4j.Swarm;
+import io.swarm4j.Workers;
 import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.Check;
@@ -107,5 +108,16 @@ class LabelCheckTest {
           .hasMessageContaining("deploy.labels");
       assertThat(swarm.services().list()).isEmpty();
     }
+  }
+
+  @Test
+  void aDeclaredWorkerWithAMisspeltLabelIsRefusedBeforeAnythingStarts() {
+    Workers.Builder workers =
+        Workers.builder()
+            .singleton("ledger", _ -> {})
+            .customize("ledger", spec -> spec.withLabel("swarm4j.lb.drian", "1s"));
+
+    assertThatThrownBy(workers::build)
+        .hasMessageContainingAll("worker ledger", "swarm4j.lb.drain?");
   }
 }

@@ -9,6 +9,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -35,7 +36,10 @@ final class ReadOnlyCopy extends SimpleFileVisitor<Path> {
   static Path of(Path source, Path copy) throws IOException {
     Path real = source.toRealPath();
     Files.walkFileTree(
-        real, new ReadOnlyCopy(real, copy.getParent().toRealPath().resolve(copy.getFileName())));
+        real,
+        new ReadOnlyCopy(
+            real,
+            Objects.requireNonNull(copy.getParent()).toRealPath().resolve(copy.getFileName())));
     return copy;
   }
 
