@@ -303,6 +303,9 @@
                   <exclude>io.swarm4j.model.Notice$Kind#DATA_LEFT_BEHIND</exclude>
                   <exclude>io.swarm4j.model.Notice$Kind#APART_FROM_DATA</exclude>
                   <exclude>io.swarm4j.model.Notice$Kind#GATHERED_AT_WRITER</exclude>
+                  <exclude>io.swarm4j.model.Notice$Kind#FIREWALL_ONLY_FOR_IPV4</exclude>
+                  <exclude>io.swarm4j.model.Notice$Kind#PRIVATE_NETWORK_OPEN</exclude>
+                  <exclude>io.swarm4j.model.ScopePolicy#ScopePolicy(*,*,*,*,*,*,*)</exclude>
                   <exclude>io.swarm4j.sim.SimulatedImage#SimulatedImage(*,*,*,*,*,*,*,*,*,*)</exclude>
                   <exclude>io.swarm4j.sim.SimulatedImageBuilder#SimulatedImage(*,*,*,*,*,*,*,*,*,*)</exclude>
                   <exclude>io.swarm4j.model.Scope#Scope(*,*,*,*,*,*,*)</exclude>

@@ -35,21 +35,8 @@ public record Notice(Kind kind, String subject, String text, String remedy) {
      */
     PORT_CLOSED_ON_IPV6,
 
-    /**
-     * A tenant has a network with IPv6, and the node's firewall restricts only the IPv4 traffic of
-     * tasks.
-     */
-    FIREWALL_ONLY_FOR_IPV4,
     /** A manager could not compare its state with that of another manager. */
-    STATE_NOT_COMPARED,
-
-    /**
-     * A node has containers of tenants, and no rule of its firewall was found that keeps them from
-     * the operator's private network.
-     *
-     * @since 0.12.0
-     */
-    PRIVATE_NETWORK_OPEN
+    STATE_NOT_COMPARED
   }
 
   /** Returns the notice as one line for users. */

@@ -1,6 +1,8 @@
 package io.swarm4j.model;
 
 import io.swarm4j.model.MovePolicy.LocalData;
+import io.swarm4j.model.internal.Prefixes;
+import io.swarm4j.model.internal.RecordText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  *     scope's tasks may then run a private image that a node has pulled for another scope only
  *     after their own pull has succeeded. The default is true for scopes that were created with
  *     version 0.5.0 or later
+ * @param allowedPrefixes the private addresses that the scope's tasks may reach with the kernel's
+ *     data plane. These add to the prefixes of the swarm's policy and of each node. This component
+ *     exists since 0.13.0
  * @since 0.4.0
  */
 public record ScopePolicy(
@@ -40,10 +45,11 @@ public record ScopePolicy(
     List<String> constraints,
     @Nullable LocalData localData,
     @Nullable Boolean awaitsRemovedNodes,
-    @Nullable Boolean checksImages) {
+    @Nullable Boolean checksImages,
+    @SinceLevel(13) List<Subnet> allowedPrefixes) {
   /** The empty policy, which inherits all its settings. */
   public static final ScopePolicy NONE =
-      new ScopePolicy(List.of(), List.of(), List.of(), List.of(), null, null, null);
+      new ScopePolicy(List.of(), List.of(), List.of(), List.of(), null, null, null, List.of());
 
   /**
    * Creates and validates a policy. Null lists are treated as empty.
@@ -60,6 +66,7 @@ public record ScopePolicy(
    *     node with that data was removed, or null to inherit the setting
    * @param checksImages whether the scope's access to images is checked with their registries, or
    *     null to inherit the setting
+   * @param allowedPrefixes the private addresses that the scope's tasks may reach
    * @throws InvalidSpecException if a port range, image pattern or constraint key is invalid
    * @since 0.5.0
    */
@@ -68,6 +75,7 @@ public record ScopePolicy(
     images = Copies.list(images);
     nodes = Copies.list(nodes);
     constraints = Copies.list(constraints);
+    allowedPrefixes = Copies.list(allowedPrefixes);
     Check check = Check.of("ScopePolicy");
     for (String range : ports) {
       check.that(isRange(range), "ports", range, "a port, or a range such as 8000-8999");
@@ -124,7 +132,14 @@ public record ScopePolicy(
    */
   public ScopePolicy withPorts(String... ranges) {
     return new ScopePolicy(
-        List.of(ranges), images, nodes, constraints, localData, awaitsRemovedNodes, checksImages);
+        List.of(ranges),
+        images,
+        nodes,
+        constraints,
+        localData,
+        awaitsRemovedNodes,
+        checksImages,
+        allowedPrefixes);
   }
 
   /**
@@ -135,7 +150,14 @@ public record ScopePolicy(
    */
   public ScopePolicy withImages(String... patterns) {
     return new ScopePolicy(
-        ports, List.of(patterns), nodes, constraints, localData, awaitsRemovedNodes, checksImages);
+        ports,
+        List.of(patterns),
+        nodes,
+        constraints,
+        localData,
+        awaitsRemovedNodes,
+        checksImages,
+        allowedPrefixes);
   }
 
   /**
@@ -152,7 +174,8 @@ public record ScopePolicy(
         constraints,
         localData,
         awaitsRemovedNodes,
-        checksImages);
+        checksImages,
+        allowedPrefixes);
   }
 
   /**
@@ -163,7 +186,14 @@ public record ScopePolicy(
    */
   public ScopePolicy withConstraints(String... keys) {
     return new ScopePolicy(
-        ports, images, nodes, List.of(keys), localData, awaitsRemovedNodes, checksImages);
+        ports,
+        images,
+        nodes,
+        List.of(keys),
+        localData,
+        awaitsRemovedNodes,
+        checksImages,
+        allowedPrefixes);
   }
 
   /**
@@ -174,7 +204,14 @@ public record ScopePolicy(
    */
   public ScopePolicy withLocalData(@Nullable LocalData newLocalData) {
     return new ScopePolicy(
-        ports, images, nodes, constraints, newLocalData, awaitsRemovedNodes, checksImages);
+        ports,
+        images,
+        nodes,
+        constraints,
+        newLocalData,
+        awaitsRemovedNodes,
+        checksImages,
+        allowedPrefixes);
   }
 
   /**
@@ -187,7 +224,8 @@ public record ScopePolicy(
    * @since 0.5.0
    */
   public ScopePolicy withAwaitsRemovedNodes(@Nullable Boolean awaits) {
-    return new ScopePolicy(ports, images, nodes, constraints, localData, awaits, checksImages);
+    return new ScopePolicy(
+        ports, images, nodes, constraints, localData, awaits, checksImages, allowedPrefixes);
   }
 
   /**
@@ -200,6 +238,31 @@ public record ScopePolicy(
    */
   public ScopePolicy withChecksImages(@Nullable Boolean checks) {
     return new ScopePolicy(
-        ports, images, nodes, constraints, localData, awaitsRemovedNodes, checks);
+        ports, images, nodes, constraints, localData, awaitsRemovedNodes, checks, allowedPrefixes);
+  }
+
+  /**
+   * {@return a copy of this policy that lets the scope's tasks reach the given private addresses}
+   *
+   * @param prefixes address prefixes such as {@code 10.1.0.0/16} or {@code fd00:1::5/128}
+   * @throws InvalidSpecException if a prefix is malformed
+   * @since 0.13.0
+   */
+  public ScopePolicy withAllowedPrefixes(String... prefixes) {
+    return new ScopePolicy(
+        ports,
+        images,
+        nodes,
+        constraints,
+        localData,
+        awaitsRemovedNodes,
+        checksImages,
+        Prefixes.parse(prefixes));
+  }
+
+  /** {@return a description that hides the values which could be passwords, as events do} */
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

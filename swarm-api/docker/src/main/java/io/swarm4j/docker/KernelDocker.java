@@ -23,7 +23,9 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Notice;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.Prefixes;
 import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Egress;
 import io.swarm4j.network.dataplane.kernel.KernelPlane;
 import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
 import io.swarm4j.store.ChangeFeed;
@@ -31,6 +33,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -76,6 +79,8 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   private final List<Consumer<DockerRuntime.Builder>> settings = new CopyOnWriteArrayList<>();
   private volatile @Nullable Ip dataPath;
   private volatile @Nullable Boolean meshIpv6;
+  private volatile List<Subnet> privatePrefixes = List.of();
+  private volatile List<Subnet> allowedPrefixes = List.of();
   private volatile @Nullable KernelRuntime runtime;
 
   private KernelDocker(
@@ -167,6 +172,36 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
    */
   public KernelDocker meshIpv6(boolean open) {
     meshIpv6 = open;
+    return this;
+  }
+
+  /**
+   * Sets the prefixes that the tasks of tenants may not reach, beside the private ranges and the
+   * subnets of this node. By default there are none. See {@code docs/securing-tenants.md} in the
+   * manual.
+   *
+   * @param prefixes address prefixes such as {@code 2001:db8:5::/48}
+   * @return this factory
+   * @throws io.swarm4j.model.InvalidSpecException if a prefix is malformed
+   * @since 0.13.0
+   */
+  public KernelDocker privatePrefixes(String... prefixes) {
+    privatePrefixes = Prefixes.parse(prefixes);
+    return this;
+  }
+
+  /**
+   * Sets the private addresses that the tasks of all tenants may reach from this node. By default
+   * there are none. No prefix opens a node's port, an engine's bridge, a metadata address or
+   * another scope.
+   *
+   * @param prefixes address prefixes such as {@code 10.1.0.0/16}
+   * @return this factory
+   * @throws io.swarm4j.model.InvalidSpecException if a prefix is malformed
+   * @since 0.13.0
+   */
+  public KernelDocker allowedPrefixes(String... prefixes) {
+    allowedPrefixes = Prefixes.parse(prefixes);
     return this;
   }
 
@@ -329,7 +364,8 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
               namespace,
               options,
               time,
-              Objects.requireNonNullElse(meshIpv6, !at.isV4()));
+              Objects.requireNonNullElse(meshIpv6, !at.isV4()),
+              new Egress(privatePrefixes, allowedPrefixes, Map.of()));
     }
 
     /** Checks whether an earlier process of this node may have left containers running. */

@@ -3,6 +3,7 @@ package io.swarm4j.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.Admission;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.EndpointSpec;
@@ -12,6 +13,7 @@ import io.swarm4j.model.Notice;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.PortSpec.Protocol;
 import io.swarm4j.model.PortSpec.PublishMode;
+import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Subnet;
@@ -20,20 +22,16 @@ import io.swarm4j.model.internal.Macvlan;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.DockerHosts.Host;
 import io.swarm4j.testing.Polling;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests two nodes whose data path uses IPv6. The tasks run on w1, and the host of m1 plays the
@@ -54,6 +52,7 @@ class KernelIpv6AndLanTest {
   static void start() {
     Swarm.Builder builder =
         Swarm.builder()
+            .admission(Admission.unrestricted())
             .managers(1)
             .workers(1)
             .cluster(ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofSeconds(1)));
@@ -158,19 +157,7 @@ class KernelIpv6AndLanTest {
   }
 
   @Test
-  void theManualsRulesCloseThePrivateNetworkToATenantInBothFamilies(@TempDir Path folder)
-      throws IOException {
-    List<String> manual =
-        Files.readAllLines(Path.of("../../docs/securing-tenants.md")).stream()
-            .map(String::strip)
-            .toList();
-    List<String> steps = manual.stream().filter(line -> line.startsWith("nft add ")).toList();
-    String save =
-        manual.stream()
-            .filter(line -> line.endsWith("> /etc/swarm4j/private-network.nft"))
-            .findFirst()
-            .orElseThrow();
-
+  void aTenantReachesAPrivateAddressOnlyIfItsPolicyAllowsThat() {
     Swarm tenant = swarm.scopes().create("walled", ScopeQuota.NONE);
     tenant.networks().create(NetworkSpec.overlay("dual").withIpv6(true));
     Task task = run(tenant, "walled", List.of(), "dual");
@@ -182,53 +169,38 @@ class KernelIpv6AndLanTest {
           machine
               + "sh -c 'sysctl -qw net.ipv6.conf.machine.disable_ipv6=0; ip addr add 192.168.7.9/24 dev machine; ip addr add fd5a:97::9/64 dev machine nodad; ip link set machine up'");
       HOSTS.host(1).shell("ip addr add 192.168.7.2/24 dev eth0");
-      List<String> pings =
-          Stream.of("192.168.7.9", "fd5a:97::9")
-              .map(address -> "busybox ping -c 1 -w 3 " + address)
-              .toList();
-      pings.forEach(ping ->
-          Polling.until(
-              "an answer", () -> from(task, ping + " || true").contains(" 0% packet loss")));
-      assertThat(notices(Notice.Kind.PRIVATE_NETWORK_OPEN))
-          .extracting(Notice::subject)
-          .containsExactly("node w1");
+      client(machine + "ip addr add 198.51.100.9/24 dev machine");
+      HOSTS.host(1).shell("ip addr add 198.51.100.2/24 dev eth0");
+      List<String> addresses = List.of("192.168.7.9", "fd5a:97::9", "198.51.100.9");
+      Predicate<String> answers =
+          address ->
+              from(task, "busybox ping -c 1 -w 1 " + address + " || true")
+                  .contains(" 0% packet loss");
 
-      steps.subList(0, steps.size() - 1).forEach(HOSTS.host(1)::shell);
-      assertThatThrownBy(() -> from(task, pings.get(0))).hasMessageContaining("100% packet loss");
-      assertThat(from(task, pings.get(1))).contains(" 0% packet loss");
-      assertThat(notices(Notice.Kind.FIREWALL_ONLY_FOR_IPV4))
-          .extracting(Notice::subject)
-          .contains("network walled/dual");
+      swarm
+          .scopes()
+          .setPolicy(
+              "walled",
+              ScopePolicy.NONE.withAllowedPrefixes(
+                  "192.168.0.0/16", "fd5a:97::/64", "198.51.100.0/24"));
+      addresses.forEach(
+          address -> Polling.until("an answer from " + address, () -> answers.test(address)));
+      assertThat(answers).as("the node's own address").rejects("192.168.7.2");
 
-      HOSTS.host(1).shell(steps.get(steps.size() - 1));
-      assertThatThrownBy(() -> from(task, pings.get(1))).hasMessageContaining("100% packet loss");
-      assertThat(notices(Notice.Kind.FIREWALL_ONLY_FOR_IPV4)).isEmpty();
-      assertThat(notices(Notice.Kind.PRIVATE_NETWORK_OPEN)).isEmpty();
+      swarm.scopes().setPolicy("walled", ScopePolicy.NONE.withAllowedPrefixes("192.168.7.9/32"));
+      Polling.until("silence over IPv6", () -> !answers.test("fd5a:97::9"));
+      Polling.until("silence in the node's subnet", () -> !answers.test("198.51.100.9"));
+      assertThat(answers).accepts("192.168.7.9");
 
-      // The saved file restores the rules after a reboot, and replaces only its own table.
-      Path file = folder.resolve("private-network.nft");
-      HOSTS
-          .host(1)
-          .shell(
-              save.replace("/etc/swarm4j/private-network.nft", file.toString())
-                  + "; nft delete table inet site");
-      assertThat(notices(Notice.Kind.PRIVATE_NETWORK_OPEN)).hasSize(1);
-      List<String> others = HOSTS.host(1).shell("nft list tables").lines().toList();
-      HOSTS.host(1).shell("nft -f " + file + " && nft -f " + file);
-      pings.forEach(ping ->
-          assertThatThrownBy(() -> from(task, ping)).hasMessageContaining("100% packet loss"));
-      assertThat(HOSTS.host(1).shell("nft list tables").lines()).containsAll(others);
-      assertThat(HOSTS.host(1).shell("nft list table inet site | grep -c drop")).isEqualTo("2");
-      assertThat(notices(Notice.Kind.PRIVATE_NETWORK_OPEN)).isEmpty();
-
-      HOSTS
-          .host(1)
-          .shell(
-              "nft delete table inet site; iptables -I DOCKER-USER -i s4jb+ ! -o s4jb+ -d 192.168.0.0/16 -m conntrack --ctstate NEW -j DROP");
-      assertThat(notices(Notice.Kind.FIREWALL_ONLY_FOR_IPV4)).isNotEmpty();
+      swarm.scopes().setPolicy("walled", ScopePolicy.NONE);
+      Polling.until("silence", () -> !answers.test("192.168.7.9"));
+      HOSTS.host(1).shell("nft delete table inet swarm4j_scopes");
+      assertThat(addresses).noneMatch(answers);
+      Polling.until(
+          "the repair", () -> HOSTS.host(1).shell("nft list ruleset").contains("100.64.0.0/10"));
+      assertThat(addresses).noneMatch(answers);
     } finally {
       client("kill " + server);
-      HOSTS.host(1).shell("nft delete table inet site; iptables -F DOCKER-USER");
     }
   }
 

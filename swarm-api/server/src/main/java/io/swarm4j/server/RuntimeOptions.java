@@ -8,7 +8,9 @@ import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.docker.KernelDocker;
 import io.swarm4j.docker.PullPolicy;
 import io.swarm4j.docker.SwarmSocket;
+import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.Prefixes;
 import io.swarm4j.node.SwarmNodeBuilder;
 import io.swarm4j.process.ProcessRuntime;
 import io.swarm4j.time.RealTime;
@@ -16,12 +18,14 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -101,6 +105,26 @@ final class RuntimeOptions {
           "Whether the routing mesh also answers on the IPv6 addresses of this node. The default is on only if the kernel's data plane uses IPv6 between the nodes.")
   private @Nullable String meshIpv6;
 
+  @Option(
+      names = "--private-prefixes",
+      paramLabel = "CIDR",
+      split = "\\s*,\\s*",
+      splitSynopsisLabel = ",",
+      converter = PrefixReader.class,
+      description =
+          "Further prefixes that the tasks of tenants may not reach with the kernel's data plane, beside the private ranges and the subnets of this node.")
+  private List<String> privatePrefixes = List.of();
+
+  @Option(
+      names = "--allowed-prefixes",
+      paramLabel = "CIDR",
+      split = "\\s*,\\s*",
+      splitSynopsisLabel = ",",
+      converter = PrefixReader.class,
+      description =
+          "The private addresses that the tasks of all tenants may reach with the kernel's data plane.")
+  private List<String> allowedPrefixes = List.of();
+
   @Mixin private AdmissionOptions admission = new AdmissionOptions();
 
   private volatile boolean keepsLogs;
@@ -173,7 +197,7 @@ final class RuntimeOptions {
   void applyTo(
       SwarmNodeBuilder builder, Path data, JvmImages images, @Nullable SwarmSocket socket) {
     builder.images(images).publishOnIpv6("on".equals(meshIpv6));
-    admission.hook().ifPresent(builder::admission);
+    builder.admission(admission.hook());
     EngineAddress engine = engine(images);
     if (dataPlane == DataPlaneKind.KERNEL) {
       builder.runtime(
@@ -243,10 +267,8 @@ final class RuntimeOptions {
     if (isGuest) {
       containers.owner(owner(data));
     }
-    containers
-        .pull(pull)
-        .imageRecord(data.resolve("pulled-images.json"))
-        .keepEndedContainers(() -> keepsLogs);
+    containers.pull(pull).keepEndedContainers(() -> keepsLogs);
+
     return imageMaxAge.equals(Readers.ImageAge.OFF)
         ? containers
         : containers.removeImages(imageMaxAge, imageDiskLimit);
@@ -279,7 +301,22 @@ final class RuntimeOptions {
           "--data-plane kernel works only with containers; add --runtime docker, or remove"
               + " --data-plane kernel");
     }
-    KernelDocker kernel = KernelDocker.on(engine);
+    KernelDocker kernel =
+        KernelDocker.on(engine)
+            .privatePrefixes(privatePrefixes.toArray(String[]::new))
+            .allowedPrefixes(allowedPrefixes.toArray(String[]::new));
     return meshIpv6 == null ? kernel : kernel.meshIpv6(meshIpv6.equals("on"));
+  }
+
+  private static final class PrefixReader implements ITypeConverter<String> {
+    @Override
+    public String convert(String text) {
+      try {
+        return Prefixes.parse(text).getFirst().toString();
+      } catch (InvalidSpecException invalid) {
+        throw new TypeConversionException(
+            "'" + text + "' is no prefix; write " + invalid.faults().getFirst().accepted());
+      }
+    }
   }
 }

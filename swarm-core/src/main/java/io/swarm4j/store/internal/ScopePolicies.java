@@ -3,9 +3,12 @@ package io.swarm4j.store.internal;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopePolicy;
+import io.swarm4j.model.Subnet;
+import io.swarm4j.model.internal.Prefixes;
 import io.swarm4j.store.State;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the effective policy of a scope. */
@@ -48,7 +51,8 @@ public final class ScopePolicies {
         or(own.constraints(), all.constraints()),
         data == null && scope.featureLevel() >= LEVEL ? MovePolicy.LocalData.REQUIRES : data,
         switchOf(scope, own.awaitsRemovedNodes(), all.awaitsRemovedNodes()),
-        switchOf(scope, own.checksImages(), all.checksImages()));
+        switchOf(scope, own.checksImages(), all.checksImages()),
+        allowedPrefixes(whole, name));
   }
 
   private static boolean switchOf(Scope scope, @Nullable Boolean own, @Nullable Boolean inherited) {
@@ -63,6 +67,27 @@ public final class ScopePolicies {
    */
   public static boolean checksImages(State whole, String name) {
     return Boolean.TRUE.equals(of(whole, name).checksImages());
+  }
+
+  /**
+   * Returns the prefixes that the swarm's policy and a scope's own policy allow. This also works on
+   * the state of a worker, which has only the scopes with such prefixes.
+   */
+  public static List<Subnet> allowedPrefixes(State whole, String name) {
+    Scope scope = whole.scopeNamed(name);
+    return Prefixes.widest(
+        Stream.concat(
+                Stream.ofNullable(whole.cluster().spec().scopePolicy()),
+                Stream.ofNullable(scope == null ? null : scope.policy()))
+            .flatMap(policy -> policy.allowedPrefixes().stream()));
+  }
+
+  /** Returns a policy with only the allowed prefixes of another, or null if there are none. */
+  public static @Nullable ScopePolicy onlyPrefixes(@Nullable ScopePolicy policy) {
+    return policy == null || policy.allowedPrefixes().isEmpty()
+        ? null
+        : new ScopePolicy(
+            List.of(), List.of(), List.of(), List.of(), null, null, null, policy.allowedPrefixes());
   }
 
   private static <T> List<T> or(List<T> own, List<T> inherited) {

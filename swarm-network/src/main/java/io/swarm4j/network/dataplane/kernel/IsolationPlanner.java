@@ -1,27 +1,34 @@
 package io.swarm4j.network.dataplane.kernel;
 
 import io.swarm4j.model.Attachment;
+import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.Prefixes;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Egress;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Isolation;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.ipam.Holdings;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.ScopePolicies;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,6 +44,9 @@ final class IsolationPlanner {
   private final NodeId node;
   private final Map<ServiceId, Service> routers = new TreeMap<>();
 
+  private List<Subnet> closed = Prefixes.widest(Prefixes.PRIVATE.stream());
+  private List<Subnet> allowed = List.of();
+
   IsolationPlanner(NodeId node) {
     this.node = node;
   }
@@ -47,11 +57,21 @@ final class IsolationPlanner {
   }
 
   /**
+   * Sets the prefixes that this node closes beside the private ones, and those that it allows for
+   * all tenants.
+   */
+  void confine(List<Subnet> further, List<Subnet> exceptions) {
+    closed = Prefixes.widest(Stream.concat(Prefixes.PRIVATE.stream(), further.stream()));
+    allowed = Prefixes.widest(exceptions.stream());
+  }
+
+  /**
    * Updates the set of router services from the given changes. A router is a service, such as a
    * reverse proxy, that may reach the tasks of all tenants.
    *
-   * @return whether a router or the addresses of a node have changed. The caller needs this result
-   *     because its own tracking of overlay networks and services does not detect these changes
+   * @return whether a router, the addresses of a node or the allowed prefixes have changed. The
+   *     caller needs this result because its own tracking of overlay networks and services does not
+   *     detect these changes
    */
   boolean apply(List<Change> changes) {
     boolean changed = false;
@@ -63,9 +83,19 @@ final class IsolationPlanner {
         changed |=
             !before.status().address().equals(after.status().address())
                 || !before.description().ownRanges().equals(after.description().ownRanges());
+      } else {
+        changed |= !Objects.equals(prefixesOf(change.before()), prefixesOf(change.after()));
       }
     }
     return changed;
+  }
+
+  private static @Nullable ScopePolicy prefixesOf(@Nullable StoreObject object) {
+    return switch (object) {
+      case Scope scope -> ScopePolicies.onlyPrefixes(scope.policy());
+      case Cluster cluster -> ScopePolicies.onlyPrefixes(cluster.spec().scopePolicy());
+      case null, default -> null;
+    };
   }
 
   private boolean note(Service service) {
@@ -89,11 +119,16 @@ final class IsolationPlanner {
   Isolation isolation(
       State state, Map<TaskId, NetworkNamespace> namespaces, Supplier<List<PublishedPort>> mesh) {
     Set<Integer> overlays = new TreeSet<>();
+    Map<Integer, List<Subnet>> byOverlay = new TreeMap<>();
     Node self = state.node(node);
     for (Attachment own : self == null ? List.<Attachment>of() : self.attachments()) {
       Network network = state.network(own.network());
       if (network != null && !network.scope().isEmpty()) {
         overlays.add(network.vni());
+        List<Subnet> prefixes = ScopePolicies.allowedPrefixes(state, network.scope());
+        if (!prefixes.isEmpty()) {
+          byOverlay.put(network.vni(), prefixes);
+        }
       }
     }
     if (self == null || overlays.isEmpty()) {
@@ -112,11 +147,12 @@ final class IsolationPlanner {
     return new Isolation(
         List.copyOf(overlays),
         addressesOfNodes(state),
-        subnetsOfEngines(state),
+        Prefixes.widest(ownRanges(state).filter(range -> !isAddress(range))),
         mesh.get(),
         portsOfRouters(),
         callers(state, ingress),
-        links);
+        links,
+        new Egress(closed, allowed, byOverlay));
   }
 
   private static List<Ip> addressesOfNodes(State state) {
@@ -128,20 +164,6 @@ final class IsolationPlanner {
             .map(Ip::parse);
     Stream<Ip> others = ownRanges(state).filter(IsolationPlanner::isAddress).map(Subnet::address);
     return Stream.concat(advertised, others).distinct().toList();
-  }
-
-  private static List<Subnet> subnetsOfEngines(State state) {
-    List<Subnet> widest = new ArrayList<>();
-    ownRanges(state)
-        .filter(range -> !isAddress(range))
-        .distinct()
-        .sorted(Comparator.comparing(Subnet::first).thenComparingInt(Subnet::prefix))
-        .forEachOrdered(range -> {
-          if (widest.isEmpty() || !widest.get(widest.size() - 1).covers(range)) {
-            widest.add(range);
-          }
-        });
-    return widest;
   }
 
   private static Stream<Subnet> ownRanges(State state) {

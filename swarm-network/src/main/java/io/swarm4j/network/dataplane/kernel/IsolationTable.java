@@ -1,10 +1,13 @@
 package io.swarm4j.network.dataplane.kernel;
 
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Subnet;
 import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Egress;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Isolation;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,8 +16,8 @@ import java.util.stream.Stream;
 /**
  * The nftables table on a host that restricts the traffic that comes from tenants' overlay
  * networks. The rules recognize this traffic by the bridge on which it arrives, regardless of its
- * source address. The number of rules does not grow with the number of tenants. A host without a
- * tenant's network does not have this table.
+ * source address. The number of rules grows only with the tenants that have exceptions of their
+ * own. A host without a tenant's network does not have this table.
  *
  * <p>Other classes complete the isolation. {@link Gates} stops the traffic if this table is lost.
  * {@link NatTable} isolates all overlay networks from each other, and {@link IngressLinks} protects
@@ -67,26 +70,62 @@ record IsolationTable(Isolation isolation, int port) {
           "drop");
 
   /**
-   * Returns the nftables rules for the packets that the host forwards from tenants' tasks.
+   * Returns the nftables rules for the packets that the host forwards from tenants' tasks. The
+   * operator's exceptions come after the rules that protect the nodes, so that they cannot undo
+   * those.
    *
    * <p>VXLAN packets are dropped whatever their destination. A list of node addresses would not be
    * enough, because a node also accepts VXLAN packets at addresses that the swarm does not know,
-   * such as NAT addresses. The last two rules block the metadata services of cloud providers.
+   * such as NAT addresses.
    */
   private List<String> leaving() {
-    return List.of(
-        CHECKED,
-        "oifname \"s4jb*\" accept",
-        ANSWER,
-        "udp dport " + port + " drop",
-        "oifname \"docker*\" drop",
-        "ip daddr @engines drop",
-        "ip6 daddr @engines6 drop",
-        "ip daddr @nodes " + TO_ROUTER + " accept",
-        "ip daddr @nodes drop",
-        "ip6 daddr @nodes6 drop",
-        "ip daddr 169.254.0.0/16 drop",
-        "ip6 daddr { fd00:ec2::254, fd20:ce::254 } drop");
+    List<String> rules =
+        new ArrayList<>(
+            List.of(
+                CHECKED,
+                "oifname \"s4jb*\" accept",
+                ANSWER,
+                "udp dport " + port + " drop",
+                "oifname \"docker*\" drop",
+                "ip daddr @engines drop",
+                "ip6 daddr @engines6 drop",
+                "ip daddr @nodes " + TO_ROUTER + " accept",
+                "ip daddr @nodes drop",
+                "ip6 daddr @nodes6 drop",
+                // These are the metadata services of cloud providers.
+                "ip daddr 169.254.0.0/16 drop",
+                "ip6 daddr { fd00:ec2::254, fd20:ce::254 } drop"));
+    Egress egress = isolation.egress();
+    addRules("", egress.allowed(), "accept", rules);
+    Map<List<Subnet>, List<String>> bridges = new LinkedHashMap<>();
+    egress
+        .allowedByOverlay()
+        .forEach((vni, prefixes) ->
+            bridges.computeIfAbsent(prefixes, _ -> new ArrayList<>()).add(bridge(vni)));
+    bridges.forEach((prefixes, names) ->
+        addRules("iifname { " + String.join(", ", names) + " } ", prefixes, "accept", rules));
+    addRules("", egress.closed(), "drop", rules);
+    return rules;
+  }
+
+  private static void addRules(
+      String condition, List<Subnet> destinations, String verdict, List<String> rules) {
+    for (boolean v4 : List.of(true, false)) {
+      List<String> ranges = ranges(destinations, v4);
+      if (!ranges.isEmpty()) {
+        rules.add(
+            condition
+                + (v4 ? "ip" : "ip6")
+                + " daddr { "
+                + String.join(", ", ranges)
+                + " } "
+                + verdict);
+      }
+    }
+  }
+
+  private static String bridge(int vni) {
+    return "\"s4jb" + vni + "\"";
   }
 
   boolean isEmpty() {
@@ -165,7 +204,9 @@ record IsolationTable(Isolation isolation, int port) {
   List<String> changesTo(IsolationTable next) {
     if (next.isEmpty()) {
       return isEmpty() ? List.of() : removal();
-    } else if (isEmpty() || !isolation.engines().equals(next.isolation.engines())) {
+    } else if (isEmpty()
+        || !isolation.engines().equals(next.isolation.engines())
+        || !isolation.egress().equals(next.isolation.egress())) {
       // Recreates the table, because nft may reject adding an address range in the same transaction
       // that deletes a smaller range inside it.
       return next.create();
@@ -188,17 +229,17 @@ record IsolationTable(Isolation isolation, int port) {
     List<Ip> nodes = isolation.nodes();
     return new TreeMap<>(
         Map.of(
-            "bridges", isolation.overlays().stream().map(vni -> "\"s4jb" + vni + "\"").toList(),
+            "bridges", isolation.overlays().stream().map(IsolationTable::bridge).toList(),
             "nodes", nodes.stream().filter(Ip::isV4).map(Ip::toString).toList(),
             "nodes6", nodes.stream().filter(ip -> !ip.isV4()).map(Ip::toString).toList(),
-            "engines", ranges(true),
-            "engines6", ranges(false),
+            "engines", ranges(isolation.engines(), true),
+            "engines6", ranges(isolation.engines(), false),
             "mesh", keys(isolation.mesh()),
             "routers", keys(isolation.routers())));
   }
 
-  private List<String> ranges(boolean v4) {
-    return isolation.engines().stream()
+  private static List<String> ranges(List<Subnet> all, boolean v4) {
+    return all.stream()
         .filter(range -> range.address().isV4() == v4)
         .map(range -> range.first() + "/" + range.prefix())
         .toList();

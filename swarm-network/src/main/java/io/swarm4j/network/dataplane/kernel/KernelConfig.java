@@ -127,6 +127,7 @@ public record KernelConfig(
    *     addresses may connect to the tenants' tasks
    * @param links maps the network namespace of a tenant's task on this node to the task's address
    *     on the ingress network. Tasks without such an address are omitted
+   * @param egress the addresses outside the swarm that the tenants' tasks may not reach
    */
   public record Isolation(
       List<Integer> overlays,
@@ -135,11 +136,20 @@ public record KernelConfig(
       List<PublishedPort> mesh,
       List<PublishedPort> routers,
       List<Ip> callers,
-      Map<NetworkNamespace, Ip> links) {
+      Map<NetworkNamespace, Ip> links,
+      Egress egress) {
 
     /** The empty settings, for a node that runs no tenant's tasks and so has nothing to isolate. */
     public static final Isolation NONE =
-        new Isolation(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), Map.of());
+        new Isolation(
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            Map.of(),
+            Egress.OPEN);
 
     /** Creates an instance with immutable copies of the collections. */
     public Isolation {
@@ -153,8 +163,22 @@ public record KernelConfig(
     }
 
     Isolation withOverlays(List<Integer> others) {
-      return new Isolation(others, nodes, engines, mesh, routers, callers, links);
+      return new Isolation(others, nodes, engines, mesh, routers, callers, links, egress);
     }
+  }
+
+  /**
+   * The addresses outside the swarm that are closed to the tasks of tenants. No prefix of a list
+   * covers another.
+   *
+   * @param closed the prefixes that the tasks may not reach
+   * @param allowed the exceptions for all tenants
+   * @param allowedByOverlay further exceptions, by the VXLAN identifier of a tenant's network
+   */
+  public record Egress(
+      List<Subnet> closed, List<Subnet> allowed, Map<Integer, List<Subnet>> allowedByOverlay) {
+    /** The settings that close no address. */
+    public static final Egress OPEN = new Egress(List.of(), List.of(), Map.of());
   }
 
   /**

@@ -6,6 +6,7 @@ import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.network.dataplane.AppliedRevision;
@@ -99,6 +100,7 @@ public final class KernelNode {
   private volatile String obstacle = "";
   private long generation;
   private boolean dirty = true;
+  private boolean hasBegun;
   private @Nullable KernelConfig applying;
   private boolean retrying;
   private boolean retryingEncryption;
@@ -159,6 +161,7 @@ public final class KernelNode {
     findInterfaces();
     view = state;
     intended.reset(state);
+    hasBegun = true;
     dirty = true;
     apply();
   }
@@ -169,6 +172,20 @@ public final class KernelNode {
    */
   public void refresh() {
     loop.execute(() -> reset(view));
+  }
+
+  /**
+   * Sets the prefixes that the tasks of tenants may not reach beside the private ones, and the
+   * exceptions for all tenants. Any thread may call this method.
+   */
+  public void confine(List<Subnet> closed, List<Subnet> allowed) {
+    loop.execute(() -> {
+      intended.confine(closed, allowed);
+      dirty = true;
+      if (hasBegun) {
+        apply();
+      }
+    });
   }
 
   /**

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -487,6 +488,23 @@ public final class KernelPlane implements AutoCloseable {
             .filter(words -> !HostDevices.isOurs(words[1]))
             .map(words -> Ip.parse(words[3].replaceAll("/.*", "")))
             .toList();
+  }
+
+  /**
+   * Returns the subnets that a host reaches without a gateway, except for overlay networks and
+   * routes that act as a default route. This method blocks.
+   *
+   * @throws KernelException if the routes cannot be read
+   */
+  public static List<Subnet> attachedSubnets(NetworkNamespace host) {
+    NamespaceTools tools = new NamespaceTools(host, new ProcessCommands(TIMEOUT));
+    return Stream.of("-4", "-6")
+        .flatMap(family -> tools.lines("ip", "-o", family, "route", "show").stream())
+        .filter(words -> words.length > 2 && words[1].equals("dev") && words[0].contains("/"))
+        .filter(words -> !HostDevices.isOurs(words[2]))
+        .map(words -> Subnet.parse(words[0]))
+        .filter(subnet -> subnet.prefix() >= 8)
+        .toList();
   }
 
   /**

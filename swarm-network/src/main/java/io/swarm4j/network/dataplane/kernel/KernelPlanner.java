@@ -8,6 +8,7 @@ import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.OverlayKey;
+import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.network.NetworkLookup;
@@ -87,6 +88,11 @@ final class KernelPlanner {
   /** Sets the tasks of other nodes that do not answer this node's probes. */
   void avoid(Set<TaskId> silent) {
     shares.setSilent(silent);
+  }
+
+  /** See {@link KernelNode#confine}. */
+  void confine(List<Subnet> closed, List<Subnet> allowed) {
+    isolation.confine(closed, allowed);
   }
 
   /** Redirects the containers' DNS queries to other nodes in all later configurations. */

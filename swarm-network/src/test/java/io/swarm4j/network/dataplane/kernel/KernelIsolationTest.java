@@ -190,7 +190,8 @@ class KernelIsolationTest {
                 new PublishedPort(null, Protocol.TCP, 80, List.of())),
             List.of(),
             callers,
-            links));
+            links,
+            KernelConfig.Egress.OPEN));
   }
 
   /**

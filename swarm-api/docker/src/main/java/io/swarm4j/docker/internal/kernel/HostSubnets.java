@@ -5,6 +5,7 @@ import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Subnet;
+import io.swarm4j.model.internal.Prefixes;
 import io.swarm4j.store.View;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,11 +38,6 @@ final class HostSubnets {
    */
   private static final int MAX_COUNT = 256;
 
-  private static final List<Subnet> PRIVATE =
-      Stream.of("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7")
-          .map(Subnet::parse)
-          .toList();
-
   private List<Subnet> routes = List.of();
   private Map<Subnet, String> engineNetworks = Map.of();
   private List<Subnet> addresses = List.of();
@@ -64,7 +60,8 @@ final class HostSubnets {
             .filter(route -> route.prefix() >= WIDEST)
             .distinct()
             .sorted(
-                Comparator.comparing((Subnet route) -> PRIVATE.stream().noneMatch(route::overlaps))
+                Comparator.comparing(
+                        (Subnet route) -> Prefixes.PRIVATE.stream().noneMatch(route::overlaps))
                     .thenComparingInt(Subnet::prefix)
                     .thenComparing(Subnet::address))
             .limit(MAX_COUNT)

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +36,8 @@ final class HostWatch implements AutoCloseable {
   private final KernelPlane plane;
   private final HostSubnets subnets;
   private final Runnable checkDataPath;
+  private final Consumer<List<Subnet>> onAttached;
+  private List<Subnet> attached = List.of();
   private final Loop loop;
   private final KernelMonitor nft;
   private final KernelMonitor ip;
@@ -51,6 +54,7 @@ final class HostWatch implements AutoCloseable {
    * @param enter moves the calling thread into the host's network namespace
    * @param checkDataPath runs on a thread in that namespace whenever the host's addresses may have
    *     changed
+   * @param onAttached receives the subnets to which the host is attached, whenever they change
    */
   HostWatch(
       NetworkNamespace host,
@@ -58,12 +62,14 @@ final class HostWatch implements AutoCloseable {
       KernelPlane plane,
       HostSubnets subnets,
       Runnable checkDataPath,
+      Consumer<List<Subnet>> onAttached,
       Time time,
       String name) {
     this.host = host;
     this.plane = plane;
     this.subnets = subnets;
     this.checkDataPath = checkDataPath;
+    this.onAttached = onAttached;
     loop = time.newLoop(name + "-host");
     loop.execute(enter);
     nft = KernelMonitor.ofRules(host, time, name, loop);
@@ -154,6 +160,11 @@ final class HostWatch implements AutoCloseable {
       routeCount = found.size();
       subnets.routes(found);
       subnets.addresses(KernelPlane.hostAddresses(host));
+      List<Subnet> links = KernelPlane.attachedSubnets(host);
+      if (!links.equals(attached)) {
+        attached = links;
+        onAttached.accept(links);
+      }
       return CompletableFuture.completedFuture(found);
     } catch (KernelException unreadable) {
       LOG.debug("the host's routes could not be read; the node will retry", unreadable);

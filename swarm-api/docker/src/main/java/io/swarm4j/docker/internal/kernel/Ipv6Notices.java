@@ -46,21 +46,4 @@ final class Ipv6Notices {
     }
     return notices;
   }
-
-  /**
-   * Returns the notices that apply if the operator's firewall restricts only the IPv4 traffic of
-   * tasks.
-   */
-  static List<Notice> ofTenantNetworks(View view) {
-    return view.networks().stream()
-        .filter(network ->
-            !network.scope().isEmpty() && network.spec().ipv6() && !network.spec().internal())
-        .map(network ->
-            new Notice(
-                Notice.Kind.FIREWALL_ONLY_FOR_IPV4,
-                "network " + network.scope() + "/" + network.name(),
-                "its tasks can reach your private network over IPv6, because this node's firewall restricts only their IPv4 traffic",
-                "add the rule for IPv6 from docs/securing-tenants.md"))
-        .toList();
-  }
 }

@@ -12,8 +12,10 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Notice;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Egress;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.dataplane.kernel.KernelNode;
 import io.swarm4j.network.dataplane.kernel.KernelPlane;
@@ -74,7 +76,6 @@ public final class KernelPlaneSession {
   private static final Duration HANDOVER_LIMIT = Duration.ofSeconds(15);
   private static final int VXLAN_OVERHEAD = 50;
 
-  private final NetworkNamespace namespace;
   private final DataPathSocket path;
   private final Runnable enter;
   private final Loop loop;
@@ -84,6 +85,8 @@ public final class KernelPlaneSession {
   private final KernelPlane plane;
   private final Ipv6Ports ipv6Ports;
   private final boolean meshIpv6;
+  private final Egress egress;
+  private volatile List<Subnet> attached = List.of();
   private final ContainerTools tools;
   private final AddressHolders holders = new AddressHolders();
   private final CompletableFuture<KernelNode> node;
@@ -94,7 +97,6 @@ public final class KernelPlaneSession {
   private volatile @Nullable AutoCloseable watch;
   private volatile Supplier<List<PortProblem>> problems = List::of;
   private volatile @Nullable Supplier<View> views;
-  private volatile @Nullable NodeId self;
 
   public KernelPlaneSession(
       ContainerTools tools,
@@ -103,15 +105,17 @@ public final class KernelPlaneSession {
       NetworkNamespace namespace,
       NodeOptions options,
       Time time,
-      boolean meshIpv6) {
+      boolean meshIpv6,
+      Egress egress) {
     this.tools = tools;
+    this.egress = egress;
     this.meshIpv6 = meshIpv6;
     enter = networking::enterHost;
     node = networking.node;
     hostSubnets = networking.host;
     lan = networking.lan;
     String name = "swarm-" + options.name();
-    this.namespace = namespace;
+
     loop = time.newLoop(name + "-network");
     plane =
         KernelPlane.builder(address, time.newLoop(name + "-kernel"))
@@ -128,6 +132,10 @@ public final class KernelPlaneSession {
             () -> {
               lan.readInterfaces();
               path.check();
+            },
+            subnets -> {
+              attached = subnets;
+              Callbacks.thenAccept(node, this::confine);
             },
             time,
             name);
@@ -238,7 +246,7 @@ public final class KernelPlaneSession {
 
   public void begin(NodeId id, Supplier<View> states, ChangeFeed feed) {
     problems = () -> problems(id, states.get());
-    self = id;
+
     views = states;
     tools.hostNames().follow(states);
     hostSubnets.follow(states);
@@ -258,9 +266,15 @@ public final class KernelPlaneSession {
     awaited = new AwaitedTasks(id, states, new TcpProber(enter), loop, restarts::avoid);
     restarts.beginAfter(names()::listenOnExisting);
     path.setCallbacks(probes()::receive, made::refresh);
+    confine(made);
     loop.execute(() -> follow(id, made, start, states, feed));
     loop.schedule(WEAR_CHECK, this::renewIpsecAssociations);
     node.complete(made);
+  }
+
+  private synchronized void confine(KernelNode made) {
+    made.confine(
+        Stream.concat(egress.closed().stream(), attached.stream()).toList(), egress.allowed());
   }
 
   private AwaitedTasks awaited() {
@@ -378,18 +392,8 @@ public final class KernelPlaneSession {
   /** Returns the notices about IPv6 and about the operator's firewall. */
   public CompletionStage<List<Notice>> notices() {
     Supplier<View> states = views;
-    NodeId own = self;
-    if (states == null || own == null) {
-      return CompletableFuture.completedFuture(List.of());
-    }
-    View view = states.get();
-    return tools
-        .work()
-        .call(() ->
-            Stream.concat(
-                    Ipv6Notices.ofPorts(view).stream(),
-                    OperatorRules.notices(namespace, view, own).stream())
-                .toList());
+    return CompletableFuture.completedFuture(
+        states == null ? List.of() : Ipv6Notices.ofPorts(states.get()));
   }
 
   /**

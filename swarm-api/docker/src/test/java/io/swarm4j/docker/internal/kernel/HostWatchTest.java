@@ -165,7 +165,8 @@ class HostWatchTest {
             KernelPlane.builder(Ip.parse("192.0.2.1"), time.newLoop("kernel"))
                 .namespace(host)
                 .build();
-        HostWatch watch = new HostWatch(host, enter, plane, subnets, () -> {}, time, "test")) {
+        HostWatch watch =
+            new HostWatch(host, enter, plane, subnets, () -> {}, _ -> {}, time, "test")) {
       plane.apply(KernelConfig.empty(1)).toCompletableFuture().join();
       watch.start();
       await(() -> monitors().size() == 2);

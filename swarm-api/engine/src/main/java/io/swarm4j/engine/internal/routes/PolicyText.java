@@ -22,7 +22,8 @@ final class PolicyText {
           "constraints",
           "local-data",
           "await-removed-nodes",
-          "check-images");
+          "check-images",
+          "allowed-prefixes");
 
   private PolicyText() {}
 
@@ -45,6 +46,7 @@ final class PolicyText {
             case "local-data" -> policy.withLocalData(localData(value, setting));
             case "await-removed-nodes" -> policy.withAwaitsRemovedNodes(flag(value, setting));
             case "check-images" -> policy.withChecksImages(flag(value, setting));
+            case "allowed-prefixes" -> policy.withAllowedPrefixes(values);
             default ->
                 throw invalid(
                     setting,
@@ -94,6 +96,8 @@ final class PolicyText {
         "constraints=" + String.join(",", policy.constraints()),
         "local-data=" + (data == null ? "" : data.name().toLowerCase(Locale.ROOT)),
         "await-removed-nodes=" + Objects.toString(policy.awaitsRemovedNodes(), ""),
-        "check-images=" + Objects.toString(policy.checksImages(), ""));
+        "check-images=" + Objects.toString(policy.checksImages(), ""),
+        "allowed-prefixes="
+            + String.join(",", policy.allowedPrefixes().stream().map(Object::toString).toList()));
   }
 }

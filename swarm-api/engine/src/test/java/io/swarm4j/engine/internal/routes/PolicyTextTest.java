@@ -19,7 +19,8 @@ class PolicyTextTest {
             "constraints=node.role",
             "local-data=prefers",
             "await-removed-nodes=true",
-            "check-images=true");
+            "check-images=true",
+            "allowed-prefixes=10.1.0.0/16, fd00:1::/64");
 
     ScopePolicy policy = PolicyText.change(null, settings);
 

@@ -7,6 +7,7 @@ import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Service.SpecRevision;
 import io.swarm4j.model.StoreObject;
@@ -16,6 +17,7 @@ import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.ipam.Holdings;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.ScopePolicies;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -115,7 +117,9 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
               Stream.of(EVERYONE), node.attachments().stream().map(Attachment::network))
           .collect(Collectors.toUnmodifiableSet());
     }
-    return object instanceof Cluster ? Set.of(EVERYONE) : Set.of();
+    boolean hasPrefixes =
+        object instanceof Scope scope && ScopePolicies.onlyPrefixes(scope.policy()) != null;
+    return object instanceof Cluster || hasPrefixes ? Set.of(EVERYONE) : Set.of();
   }
 
   static boolean hasRegistered(Node node) {
@@ -210,6 +214,7 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
   List<StoreObject> select(State state) {
     List<StoreObject> selected = new ArrayList<>(List.of(state.cluster()));
     selected.addAll(state.nodes());
+    selected.addAll(state.scopes());
     selected.addAll(state.networks());
     selected.addAll(state.services());
     selected.removeIf(object -> !includes(object, topicsOf(object, state)));

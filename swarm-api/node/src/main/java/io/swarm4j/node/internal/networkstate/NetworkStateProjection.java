@@ -15,6 +15,8 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeSpec;
 import io.swarm4j.model.NodeStatus;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Service.SpecRevision;
 import io.swarm4j.model.ServiceSpec;
@@ -30,6 +32,7 @@ import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.store.internal.ScopePolicies;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -73,12 +76,27 @@ final class NetworkStateProjection {
       return network.withMeta(Meta.NEW.in(network.scope()));
     } else if (object instanceof Cluster cluster) {
       return cluster(cluster);
+    } else if (object instanceof Scope scope) {
+      return new Scope(
+          scope.id(),
+          Meta.NEW,
+          scope.name(),
+          ScopeQuota.NONE,
+          0,
+          null,
+          List.of(),
+          ScopePolicies.onlyPrefixes(scope.policy()),
+          0,
+          false);
     }
     throw new IllegalArgumentException("no data plane needs " + object.id());
   }
 
   private static Cluster cluster(Cluster cluster) {
-    ClusterSpec spec = ClusterSpec.DEFAULT.withDataPathPort(cluster.spec().dataPathPort());
+    ClusterSpec spec =
+        ClusterSpec.DEFAULT
+            .withDataPathPort(cluster.spec().dataPathPort())
+            .withScopePolicy(ScopePolicies.onlyPrefixes(cluster.spec().scopePolicy()));
     return new Cluster(cluster.id(), Meta.NEW, spec)
         .withOverlayKeys(cluster.overlayKeys())
         .withFeatureLevel(cluster.featureLevel());

@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal.networkstate;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.ClusterSpec;
@@ -13,9 +14,12 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.network.NetworkLookup;
@@ -33,6 +37,8 @@ import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.FollowedState;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Encoded;
+import io.swarm4j.store.internal.ScopePolicies;
 import io.swarm4j.time.Loop;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,6 +48,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -154,7 +162,11 @@ class NetworkStatePublisherTest extends PublishedStore {
     end(first);
     assertThat(frontends(worker.view())).isEqualTo(frontends(store.view()));
 
-    assertThat(worker.view().objects().toString())
+    String received =
+        StreamSupport.stream(worker.view().objects().spliterator(), false)
+            .map(object -> new String(Encoded.of(StoreObject.class, object).bytes(), ISO_8859_1))
+            .collect(Collectors.joining());
+    assertThat(received)
         .contains("source-hash")
         .doesNotContain("PASSWORD", "somebody", "shop/shop");
     int before = said.size();
@@ -323,5 +335,43 @@ class NetworkStatePublisherTest extends PublishedStore {
     session.receiver.takeOver();
 
     assertThat(known()).containsExactly("shop");
+  }
+
+  @Test
+  void aWorkerLearnsThePrefixesThatThePoliciesAllow() {
+    Scope acme =
+        new Scope(
+            new ScopeId(1, 1),
+            Meta.NEW,
+            "acme",
+            ScopeQuota.NONE,
+            0,
+            null,
+            List.of(),
+            null,
+            13,
+            false);
+    service("shop", front, 8080);
+    write(tx ->
+        tx.put(
+            acme.withPolicy(
+                ScopePolicy.NONE.withImages("nginx").withAllowedPrefixes("10.1.0.0/16"))));
+    write(tx ->
+        tx.put(
+            tx.cluster()
+                .withSpec(
+                    tx.cluster()
+                        .spec()
+                        .withScopePolicy(ScopePolicy.NONE.withAllowedPrefixes("10.2.0.0/16")))));
+
+    assertThat(ScopePolicies.allowedPrefixes(worker.view(), "acme"))
+        .map(Subnet::toString)
+        .containsExactly("10.1.0.0/16", "10.2.0.0/16");
+    assertThat(worker.view().scopeNamed("acme").policy().images()).isEmpty();
+
+    write(tx -> tx.put(tx.scopeNamed("acme").withPolicy(ScopePolicy.NONE)));
+    assertThat(ScopePolicies.allowedPrefixes(worker.view(), "acme"))
+        .map(Subnet::toString)
+        .containsExactly("10.2.0.0/16");
   }
 }
