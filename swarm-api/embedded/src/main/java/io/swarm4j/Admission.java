@@ -56,12 +56,25 @@ public interface Admission {
   /**
    * Returns the restricted profile, a hook that allows only those settings that are known to keep a
    * task inside its container and its scope. The profile also sets resource limits on services that
-   * have none. By default it applies to every scope, including the default scope.
+   * have none. The returned profile applies to every scope, including the default scope, and
+   * replaces the swarm's default profile. That one restricts only named scopes, and exempts their
+   * Java code.
    *
    * @return the restricted profile with its default settings
    */
   static Restricted restricted() {
     return RestrictedProfile.DEFAULT;
+  }
+
+  /**
+   * Returns a hook that turns the swarm's default profile off, so that a tenant can use every
+   * setting, including mounts of the host. Pass it only if you trust all tenants.
+   *
+   * @return the hook, which accepts every request
+   * @since 0.13.0
+   */
+  static Admission unrestricted() {
+    return RestrictedProfile.OFF;
   }
 
   /**

@@ -53,6 +53,7 @@ class MacvlanTest {
   private final VirtualTime time = new VirtualTime(1);
   private final Swarm swarm =
       Swarm.builder()
+          .admission(Admission.unrestricted())
           .time(time)
           .managers(1)
           .workers(2)

@@ -101,9 +101,13 @@ class QuotaUseTest {
     QuotaUse ofAcme = new QuotaUse("acme", "", Resource.TASKS, 3, 5);
     QuotaUse ofStack = new QuotaUse("", Quota.NAMESPACE + "=shop", Resource.TASKS, 2, 3);
 
-    assertThat(acme.quotas()).containsExactly(ofAcme);
+    assertThat(acme.quotas())
+        .extracting(QuotaUse::resource)
+        .containsExactly(Resource.TASKS, Resource.STORED_BYTES);
+    assertThat(acme.quotas()).startsWith(ofAcme);
     assertThat(swarm.scopes().open("").quotas()).containsExactly(ofStack);
     assertThat(swarm.quotas())
+        .filteredOn(use -> use.resource() != Resource.STORED_BYTES)
         .containsExactly(ofStack, ofAcme, new QuotaUse("globex", "", Resource.RECORDS, 1, 9));
   }
 

@@ -11,6 +11,7 @@ import io.swarm4j.model.Resources;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.model.internal.JavaImages;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * complete. This class is not thread-safe, and must be used on the thread of its loop.
  */
 public final class SimulatedRuntime implements Runtime {
-  private static final String VERSION = "swarm4j-simulated";
+  private static final String VERSION = JavaImages.SIMULATOR;
 
   private final Loop loop;
   private final Chance chance;

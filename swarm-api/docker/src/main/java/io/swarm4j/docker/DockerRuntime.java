@@ -9,6 +9,7 @@ import io.swarm4j.agent.ImageUse;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.Volumes;
+import io.swarm4j.agent.internal.NodeFiles;
 import io.swarm4j.agent.internal.VolumeSites;
 import io.swarm4j.agent.internal.VolumeStorage;
 import io.swarm4j.docker.internal.client.BlockingRetries;
@@ -619,9 +620,9 @@ public final class DockerRuntime implements Runtime {
      * each engine. Its default place is the swarm's data directory. If you set a file, the name of
      * the first node on the engine is appended to its name, as in {@code images.json.m1}.
      *
-     * <p>Otherwise the information is kept only in memory by default. After a restart, the runtime
-     * then treats all images as if the operator had installed them, so every scope may run them and
-     * they are never removed.
+     * <p>Any other node with a data directory keeps the file there by default. Without one, the
+     * information is kept only in memory. After a restart, the runtime then treats all images as if
+     * the operator had installed them, so every scope may run them and they are never removed.
      *
      * @param file the file, which no other runtime may use. Its directory must exist
      * @return this builder
@@ -825,7 +826,8 @@ public final class DockerRuntime implements Runtime {
     }
 
     private DockerRuntime build(EngineConnection engine) {
-      return build(engine, described -> new PulledImages(imageRecord));
+      Path file = imageRecord == null ? NodeFiles.imageRecord() : imageRecord;
+      return build(engine, described -> new PulledImages(file));
     }
 
     private DockerRuntime build(

@@ -1,5 +1,6 @@
 package io.swarm4j.engine;
 
+import io.swarm4j.Admission;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ScopeRole;
@@ -34,6 +35,7 @@ final class TenantFixture implements AutoCloseable {
   TenantFixture(UnaryOperator<EngineApi.Builder> more) {
     swarm =
         Swarm.builder()
+            .admission(Admission.unrestricted())
             .workers(1)
             .network(false)
             .admission(request ->

@@ -22,6 +22,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.model.internal.JavaImages;
 import io.swarm4j.process.internal.ProcessExtension;
 import io.swarm4j.process.internal.TaskExtension;
 import io.swarm4j.store.internal.LocalFiles;
@@ -76,7 +77,7 @@ public final class ProcessRuntime implements Runtime {
    * The engine label of a node that shows how resource limits are enforced. Its value is {@code v1}
    * or {@code v2} for the version of control groups, or {@code none} if limits are not enforced.
    */
-  public static final String LIMITS_LABEL = "swarm4j.limits";
+  public static final String LIMITS_LABEL = JavaImages.LIMITS;
 
   private static final Logger LOG = LoggerFactory.getLogger(ProcessRuntime.class);
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(15);

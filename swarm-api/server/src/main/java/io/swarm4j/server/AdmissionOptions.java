@@ -2,7 +2,6 @@ package io.swarm4j.server;
 
 import io.swarm4j.Admission;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -42,12 +41,12 @@ final class AdmissionOptions {
   private List<String> opened = List.of();
 
   /** Returns the admission hook for the selected profile, or empty if the profile is turned off. */
-  Optional<Admission> hook() {
+  Admission hook() {
     Admission.Restricted profile = Admission.restricted().allowing(opened.toArray(String[]::new));
     return switch (reach) {
-      case NONE -> Optional.empty();
-      case SCOPES -> Optional.of(profile.exceptDefaultScope());
-      case ALL -> Optional.of(profile);
+      case NONE -> Admission.unrestricted();
+      case SCOPES -> profile.exceptDefaultScope();
+      case ALL -> profile;
     };
   }
 

@@ -38,7 +38,7 @@ class AdmissionOptionsTest {
   void profileAppliesToTheScopesThatTheOptionSelects(
       String flags, boolean inDefault, boolean inScope) {
     SimulatedSwarm.Builder builder = SimulatedSwarm.builder().managers(1).workers(0);
-    of(flags).hook().ifPresent(builder::admission);
+    builder.admission(of(flags).hook());
     try (SimulatedSwarm sim = builder.start()) {
       assertThat(refusesPriorities(sim.swarm())).isEqualTo(inDefault);
       assertThat(refusesPriorities(sim.swarm().scopes().create("acme", ScopeQuota.NONE)))

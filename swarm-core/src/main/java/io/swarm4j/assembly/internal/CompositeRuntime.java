@@ -16,6 +16,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.ImageSupport;
+import io.swarm4j.model.internal.JavaImages;
 import io.swarm4j.store.View;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -75,6 +76,7 @@ public final class CompositeRuntime implements Runtime, VolumeStorage.Provider {
     NodeDescription main = pulling.orElse(all.get(0));
     Map<String, String> labels = new LinkedHashMap<>();
     all.forEach(each -> labels.putAll(each.engineLabels()));
+    labels.putAll(JavaImages.labels(all));
     List<String> registered =
         all.stream()
             .flatMap(each -> Stream.ofNullable(each.images()))

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.admission;
 
+import io.swarm4j.Admission;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.internal.Heap;
 import io.swarm4j.internal.NetworkAccess;
@@ -124,8 +125,8 @@ public final class AdmissionChain implements AutoCloseable {
   public AdmissionChain(SwarmOptions options, NetworkAccess planes, Loop timers) {
     String thread = "swarm-" + options.name() + "-admission";
     this.eligibility = new Eligibility(options.placement().filters());
-    this.hooks =
-        new AdmissionHooks(options.admission(), options.time(), thread, timers, eligibility);
+    List<Admission> all = RestrictedProfile.withDefault(options.admission(), options.time());
+    this.hooks = new AdmissionHooks(all, options.time(), thread, timers, eligibility);
     this.planes = planes;
     this.timers = timers;
     this.turns = new ReviewQueue(timers);
@@ -135,7 +136,7 @@ public final class AdmissionChain implements AutoCloseable {
 
     this.bytes =
         new StoredBytes(
-            options.admission().stream().anyMatch(RestrictedProfile.class::isInstance),
+            StoredBytes.firstBudgetLevel(all),
             new HeapGuard(time, Heap.of(time)),
             StateCapacity.of(time),
             eligibility);
@@ -235,9 +236,9 @@ public final class AdmissionChain implements AutoCloseable {
     return !hooks.areBuiltIn();
   }
 
-  /** Returns whether any admission hooks are configured. */
-  public boolean hasHooks() {
-    return !hooks.isEmpty();
+  /** Checks whether any admission hook reviews the requests of a scope. */
+  public boolean reviews(String scope) {
+    return !hooks.ignore(scope);
   }
 
   /** Returns the scheduler's rule for the nodes on which the tasks of a spec belong. */
@@ -381,6 +382,9 @@ public final class AdmissionChain implements AutoCloseable {
         Transaction tx, View state, boolean specsOnly) {
       IdentityHashMap<VerdictBasis, Boolean> checked = new IdentityHashMap<>();
       return proposal -> {
+        if (hooks.ignore(proposal.scope())) {
+          return proposal;
+        }
         Verdict verdict = verdicts.get(proposal);
         if (verdict == null) {
           return null;

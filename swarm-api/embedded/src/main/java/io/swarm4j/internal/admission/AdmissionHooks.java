@@ -82,6 +82,12 @@ final class AdmissionHooks implements AutoCloseable {
     return hooks.stream().allMatch(RestrictedProfile.class::isInstance);
   }
 
+  /** Checks whether no hook looks at the requests of a scope. */
+  boolean ignore(String scope) {
+    return hooks.stream()
+        .allMatch(hook -> hook instanceof RestrictedProfile profile && !profile.covers(scope));
+  }
+
   /**
    * Has all hooks review the proposals, and returns the proposals in the same order with any
    * changes that the hooks made. The future fails if a hook rejects a proposal.

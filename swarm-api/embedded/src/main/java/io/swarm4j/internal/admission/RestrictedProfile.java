@@ -5,6 +5,7 @@ import io.swarm4j.model.Check;
 import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeDescription.Images;
 import io.swarm4j.model.ResourceRequirements;
 import io.swarm4j.model.Resources;
@@ -13,13 +14,17 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.ImageLabels;
 import io.swarm4j.model.internal.ImageSupport;
+import io.swarm4j.model.internal.JavaImages;
 import io.swarm4j.model.internal.NameSuggestions;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.scheduler.internal.Eligibility;
+import io.swarm4j.time.Time;
+import io.swarm4j.time.VirtualTime;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param opened the paths of the spec fields that are exempt from the restrictions, and may have
  *     any value
  * @param isolates whether a service is rejected unless its tasks run in containers
+ * @param origin whether the program has passed the profile
  */
 public record RestrictedProfile(
     boolean inDefaultScope,
@@ -38,17 +44,58 @@ public record RestrictedProfile(
     long processes,
     int firstPort,
     int lastPort,
-    boolean isolates)
+    boolean isolates,
+    Origin origin)
     implements Admission.Restricted {
 
   private static final String IMAGE = "ServiceSpec.task.container.image";
 
   public static final RestrictedProfile DEFAULT =
-      new RestrictedProfile(true, Set.of(), Resources.of(0.5, 512L << 20), 1024, 1024, 65535, true);
+      new RestrictedProfile(
+          true, Set.of(), Resources.of(0.5, 512L << 20), 1024, 1024, 65535, true, Origin.CHOSEN);
+
+  /** The hook that turns the default profile off. */
+  public static final Admission OFF = _ -> {};
+
+  /**
+   * Where a profile comes from. Only a default profile exempts services, and accepts an unchanged
+   * spec.
+   */
+  public enum Origin {
+    CHOSEN,
+    DEFAULT,
+    /** The default profile of a swarm that simulates all its tasks. */
+    SIMULATION
+  }
+
+  /**
+   * Returns a program's hooks with the default profile, unless the program has replaced it or
+   * turned it off.
+   */
+  static List<Admission> withDefault(List<Admission> hooks, Time time) {
+    if (hooks.contains(OFF) || hooks.stream().anyMatch(RestrictedProfile.class::isInstance)) {
+      return hooks.stream().filter(hook -> !hook.equals(OFF)).toList();
+    }
+    Admission profile =
+        new RestrictedProfile(
+            false,
+            Set.of(),
+            DEFAULT.limits,
+            DEFAULT.processes,
+            DEFAULT.firstPort,
+            DEFAULT.lastPort,
+            true,
+            time instanceof VirtualTime ? Origin.SIMULATION : Origin.DEFAULT);
+    return Stream.concat(hooks.stream(), Stream.of(profile)).toList();
+  }
+
+  boolean covers(String scope) {
+    return inDefaultScope || !scope.isEmpty();
+  }
 
   @Override
   public void review(Request request) {
-    if (request.scope().isEmpty() && !inDefaultScope) {
+    if (!covers(request.scope())) {
       return;
     }
     if (request.kind().equals(Proposal.JOB_RUN)) {
@@ -56,6 +103,13 @@ public record RestrictedProfile(
       return;
     }
     ServiceSpec before = request.before(ServiceSpec.class).orElse(null);
+    if (origin != Origin.CHOSEN
+        && request
+            .after(ServiceSpec.class)
+            .filter(spec -> spec.equals(before) || isExempt(request, spec))
+            .isPresent()) {
+      return;
+    }
     boolean labelsImages = !opensImage();
     if (labelsImages) {
       // A client can neither set nor remove the label, and need not send it back.
@@ -70,6 +124,25 @@ public record RestrictedProfile(
       }
       request.after(Record.class).ifPresent(spec -> check(request, spec).orThrow());
     }
+  }
+
+  /**
+   * Checks whether every node that could run a service would simulate it, or run it as Java code of
+   * the program.
+   */
+  private boolean isExempt(Request request, ServiceSpec spec) {
+    if (origin != Origin.DEFAULT) {
+      return origin == Origin.SIMULATION;
+    }
+    String image = ImageSupport.normalized(spec.task().container().image());
+    List<NodeDescription> able =
+        request.state().nodes().stream()
+            .map(Node::description)
+            .filter(node ->
+                !node.platform().os().isEmpty()
+                    && ImageSupport.of(node.images(), image) != ImageSupport.LACKS)
+            .toList();
+    return !able.isEmpty() && able.stream().allMatch(node -> JavaImages.runsInJvm(node, image));
   }
 
   private boolean opensImage() {
@@ -93,7 +166,7 @@ public record RestrictedProfile(
    */
   private void run(Request request) {
     Service job = request.state().in(request.scope()).serviceNamed(request.name());
-    if (job != null && !WorkerLabels.isWorker(job.spec())) {
+    if (job != null && !WorkerLabels.isWorker(job.spec()) && !isExempt(request, job.spec())) {
       Check check = check(request, job.spec());
       List<Constraint> nodes = PolicyRules.of(request.state(), request.scope()).policy().nodes();
       check.that(
@@ -148,7 +221,10 @@ public record RestrictedProfile(
           "task.container.image",
           service.task().container().image(),
           "an image that a container engine runs: the restricted profile cannot isolate Java"
-              + " tasks, programs and processes, which have all rights of their node");
+              + " tasks, programs and processes, which have all rights of their node"
+              + (origin == Origin.CHOSEN
+                  ? ""
+                  : ". It accepts Java code that all nodes have registered; for other code, pass Admission.restricted().exceptDefaultScope().onAnyRuntime() or Admission.unrestricted() to the builder"));
     }
     return check;
   }
@@ -206,7 +282,8 @@ public record RestrictedProfile(
 
   @Override
   public Restricted exceptDefaultScope() {
-    return new RestrictedProfile(false, opened, limits, processes, firstPort, lastPort, isolates);
+    return new RestrictedProfile(
+        false, opened, limits, processes, firstPort, lastPort, isolates, origin);
   }
 
   @Override
@@ -228,7 +305,7 @@ public record RestrictedProfile(
     }
     check.orThrow();
     return new RestrictedProfile(
-        inDefaultScope, Set.copyOf(more), limits, processes, firstPort, lastPort, isolates);
+        inDefaultScope, Set.copyOf(more), limits, processes, firstPort, lastPort, isolates, origin);
   }
 
   @Override
@@ -236,7 +313,7 @@ public record RestrictedProfile(
     // Construct an instance only to validate the limits.
     new ResourceRequirements(usual, null, most);
     return new RestrictedProfile(
-        inDefaultScope, opened, usual, most, firstPort, lastPort, isolates);
+        inDefaultScope, opened, usual, most, firstPort, lastPort, isolates, origin);
   }
 
   @Override
@@ -248,12 +325,13 @@ public record RestrictedProfile(
             first + " to " + last,
             "a range within 1 to 65535")
         .orThrow();
-    return new RestrictedProfile(inDefaultScope, opened, limits, processes, first, last, isolates);
+    return new RestrictedProfile(
+        inDefaultScope, opened, limits, processes, first, last, isolates, origin);
   }
 
   @Override
   public Restricted onAnyRuntime() {
     return new RestrictedProfile(
-        inDefaultScope, opened, limits, processes, firstPort, lastPort, false);
+        inDefaultScope, opened, limits, processes, firstPort, lastPort, false, origin);
   }
 }

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.admission;
 
+import io.swarm4j.Admission;
 import io.swarm4j.internal.jobs.CallQueue;
 import io.swarm4j.model.Amounts;
 import io.swarm4j.model.Check;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +51,9 @@ final class StoredBytes {
 
   private record Size(WeakReference<StoreObject> object, long bytes) {}
 
-  private final boolean restricted;
+  /** The feature level from which new scopes have a default budget. */
+  private final int firstBudgetLevel;
+
   private final HeapGuard heap;
   private final StateCapacity capacity;
   private final TaskCopies taskCopies;
@@ -60,11 +64,27 @@ final class StoredBytes {
    */
   private final Map<Id, Size> sizes = new ConcurrentHashMap<>();
 
-  StoredBytes(boolean restricted, HeapGuard heap, StateCapacity capacity, Eligibility eligibility) {
+  StoredBytes(
+      int firstBudgetLevel, HeapGuard heap, StateCapacity capacity, Eligibility eligibility) {
     this.taskCopies = new TaskCopies(eligibility);
-    this.restricted = restricted;
+    this.firstBudgetLevel = firstBudgetLevel;
     this.heap = heap;
     this.capacity = capacity;
+  }
+
+  /**
+   * Returns the feature level from which the hooks give new scopes a default budget. The default
+   * profile gives none to the scopes that a program has created before that profile existed.
+   */
+  static int firstBudgetLevel(List<Admission> hooks) {
+    return hooks.stream()
+        .flatMap(hook ->
+            hook instanceof RestrictedProfile profile
+                ? Stream.of(profile.origin())
+                : Stream.empty())
+        .mapToInt(origin -> origin == RestrictedProfile.Origin.CHOSEN ? ScopePolicies.LEVEL : 13)
+        .min()
+        .orElse(Integer.MAX_VALUE);
   }
 
   /**
@@ -226,7 +246,7 @@ final class StoredBytes {
 
   /** Returns the number of bytes that a scope may store, or -1 if there is no limit. */
   long budget(Scope scope) {
-    boolean hasDefault = restricted && scope.featureLevel() >= ScopePolicies.LEVEL;
+    boolean hasDefault = scope.featureLevel() >= firstBudgetLevel;
     return scope.quota().limit(Resource.STORED_BYTES).orElse(hasDefault ? DEFAULT_BUDGET : -1);
   }
 

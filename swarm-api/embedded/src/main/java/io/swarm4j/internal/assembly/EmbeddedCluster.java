@@ -9,6 +9,7 @@ import io.swarm4j.Workers;
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.internal.NodeFiles;
 import io.swarm4j.agent.internal.RecordedVolumes;
 import io.swarm4j.agent.internal.RuntimeWithRecords;
 import io.swarm4j.agent.internal.Sample;
@@ -61,6 +62,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.write.internal.RequestContext;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -410,8 +412,11 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (factory == null) {
       factory = NodeRuntimes.inJvm(options.images(), "swarm-" + options.name() + "-");
     }
-    return NodeRuntimes.of(factory, options.addedRuntimes())
-        .create(node, options.time(), agentLoop);
+    RuntimeFactory all = NodeRuntimes.of(factory, options.addedRuntimes());
+    Path data = options.dataDirectory();
+    return NodeFiles.with(
+        data == null ? null : data.resolve("pulled-images." + node.name() + ".json"),
+        () -> all.create(node, options.time(), agentLoop));
   }
 
   private void endSilence(NodeId id) {

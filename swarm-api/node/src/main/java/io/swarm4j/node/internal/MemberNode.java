@@ -5,6 +5,7 @@ import io.swarm4j.NodeOptions;
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.internal.NodeFiles;
 import io.swarm4j.agent.internal.RecordedVolumes;
 import io.swarm4j.agent.internal.RuntimeWithRecords;
 import io.swarm4j.agent.internal.Sample;
@@ -447,7 +448,9 @@ public final class MemberNode implements AutoCloseable {
 
   private Runtime newRuntime() {
     NodeOptions node = new NodeOptions(settings.hostname(), identity().role(), Map.of());
-    return settings.runtime().create(node, settings.time(), agentLoop);
+    return NodeFiles.with(
+        settings.directory().resolve("pulled-images.json"),
+        () -> settings.runtime().create(node, settings.time(), agentLoop));
   }
 
   private PeerCheck peerCheck() {
