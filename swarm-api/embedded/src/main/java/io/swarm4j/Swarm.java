@@ -221,8 +221,9 @@ public final class Swarm implements AutoCloseable {
   }
 
   /**
-   * Runs code on behalf of a user, so that the history and admission hooks attribute its requests
-   * to that user. This method does not authenticate the user.
+   * Runs code on behalf of a user, so that the history, admission hooks, the access policy and the
+   * audit trail attribute its requests, commands, attachments and logs to that user. This method
+   * does not authenticate the user.
    *
    * <pre>{@code
    * swarm.as("alice", () -> swarm.services().scale("web", 5));
@@ -1287,7 +1288,7 @@ public final class Swarm implements AutoCloseable {
 
     /**
      * Adds an admission hook, such as {@link Admission#restricted}, which may change or reject
-     * every request. By default there are no hooks.
+     * every request. By default, only the restricted profile reviews the requests of named scopes.
      *
      * @param link the hook, which runs after the hooks that were added before
      * @return this builder

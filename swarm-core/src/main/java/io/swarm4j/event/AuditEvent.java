@@ -25,7 +25,10 @@ public sealed interface AuditEvent {
   /** Returns the id of the task that the user accessed or tried to access. */
   TaskId task();
 
-  /** Returns the name of the accessed task, such as {@code web.4}. */
+  /**
+   * Returns the name of the accessed task, such as {@code web.4}, or {@code acme/web.4} in the
+   * scope {@code acme}.
+   */
   String taskName();
 
   /**
@@ -81,7 +84,8 @@ public sealed interface AuditEvent {
    *     same transfer
    * @param action the kind of access, such as {@code read files} or {@code move volume}
    * @param subject the path, or the volume with its scope and node, such as {@code acme/data@h1}. A
-   *     move names its target
+   *     move names its target, and the reading of a log names its services and has no event for its
+   *     end
    * @since 0.13.0
    */
   @SinceLevel(value = 13, instead = "asCommand")

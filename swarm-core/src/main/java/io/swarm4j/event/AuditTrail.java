@@ -1,5 +1,6 @@
 package io.swarm4j.event;
 
+import io.swarm4j.model.internal.Printable;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -50,7 +51,7 @@ public final class AuditTrail {
     LOG.info(
         "audit={} actor={} task={}",
         event.getClass().getSimpleName(),
-        event.actor().isEmpty() ? "-" : event.actor(),
+        event.actor().isEmpty() ? "-" : Printable.line(event.actor()),
         event.taskName()); // The command is not logged, because it may contain a password.
     for (Consumer<AuditEvent> listener : listeners) {
       try {

@@ -2,6 +2,7 @@ package io.swarm4j.stream;
 
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.RecordText;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -46,6 +47,12 @@ public interface AccessPolicy {
     public Access {
       command = List.copyOf(command);
     }
+
+    /** {@return a description that hides the values which could be passwords, as events do} */
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
   }
 
   /** The kinds of access to a task. */
@@ -56,7 +63,13 @@ public interface AccessPolicy {
     WRITE_FILES,
     ARCHIVE_VOLUME,
     RESTORE_VOLUME,
-    MOVE_VOLUME;
+    MOVE_VOLUME,
+    /**
+     * Reading a log on behalf of a user. The policy is asked about the latest task of each service.
+     *
+     * @since 0.13.0
+     */
+    READ_LOGS;
 
     /**
      * Returns the name of this action in lower case, such as {@code exec} or {@code read files}.

@@ -87,7 +87,13 @@ public final class TaskConsole {
     long session = lastSession.incrementAndGet();
     audit.record(
         new AuditEvent.ExecStarted(
-            clock.get(), spec.actor(), task.id(), name, session, spec.command(), spec.tty()));
+            clock.get(),
+            spec.actor(),
+            task.id(),
+            audited(task, name),
+            session,
+            spec.command(),
+            spec.tty()));
     Input input =
         !spec.stdin()
             ? Input.NONE
@@ -114,7 +120,9 @@ public final class TaskConsole {
     authorise(new Access(actor, Action.ATTACH, task, name, state.specOf(task), List.of()));
     NodeId node = nodeOf(task, name);
     long session = lastSession.incrementAndGet();
-    audit.record(new AuditEvent.AttachStarted(clock.get(), actor, task.id(), name, session, stdin));
+    audit.record(
+        new AuditEvent.AttachStarted(
+            clock.get(), actor, task.id(), audited(task, name), session, stdin));
     return begin(
         node,
         new TaskRequest.Attach(task.id(), stdin),
@@ -140,12 +148,19 @@ public final class TaskConsole {
             clock.get(),
             first.actor(),
             first.task().id(),
-            first.taskName(),
+            audited(first.task(), first.taskName()),
             session,
             first.action().text(),
             subject));
     Record record = new Record(first.actor(), first.task(), first.taskName(), session);
     return failure -> record.ended(failure == null ? 0 : null, failure);
+  }
+
+  /**
+   * Returns the name of a task with its scope, because every tenant can have a task {@code db.1}.
+   */
+  private static String audited(Task task, String name) {
+    return task.scope().isEmpty() || name.contains("/") ? name : task.scope() + "/" + name;
   }
 
   private void authorise(Access access) {
@@ -157,7 +172,7 @@ public final class TaskConsole {
               clock.get(),
               access.actor(),
               access.task().id(),
-              access.taskName(),
+              audited(access.task(), access.taskName()),
               action,
               refusal.get()));
       throw new PermissionDeniedException(
@@ -255,7 +270,8 @@ public final class TaskConsole {
     void ended(@Nullable Integer code, @Nullable Throwable failure) {
       String why = failure == null ? "" : String.valueOf(failure.getMessage());
       audit.record(
-          new AuditEvent.InteractionEnded(clock.get(), actor, task.id(), name, session, code, why));
+          new AuditEvent.InteractionEnded(
+              clock.get(), actor, task.id(), audited(task, name), session, code, why));
     }
   }
 }

@@ -8,10 +8,15 @@ import io.swarm4j.internal.CallbackExecutor;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.Waiting;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.store.Actor;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.View;
 import io.swarm4j.stream.AccessPolicy;
+import io.swarm4j.stream.AccessPolicy.Access;
+import io.swarm4j.stream.AccessPolicy.Action;
 import io.swarm4j.stream.LogBroker;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
@@ -27,9 +32,13 @@ import io.swarm4j.time.internal.OpenOperations;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,17 +155,60 @@ public final class TaskAccess implements AutoCloseable {
   }
 
   Logs logs(LogSource source, LogQuery query) {
+    admitReader(source);
     QueuedLogs queued = new QueuedLogs(waiting);
     queued.begin(read(source, query, queued));
     return queued;
   }
 
   AutoCloseable logs(LogSource source, LogQuery query, LogReceiver receiver) {
+    admitReader(source);
     PushedLogs pushed = new PushedLogs(threads, receiver);
     deliveries.add(pushed);
     Callbacks.thenRun(pushed.over(), () -> deliveries.remove(pushed));
     pushed.begin(read(source, query, pushed));
     return pushed;
+  }
+
+  /**
+   * Asks the access policy whether the current user may read a log, and records that. The program
+   * itself always may.
+   */
+  private void admitReader(LogSource source) {
+    if (Actor.current().isEmpty()) {
+      return;
+    }
+    View view = views.get();
+    Function<Service, Access> toService =
+        service -> ServiceAccesses.of(view, service, Action.READ_LOGS, List.of());
+    List<Access> accesses =
+        switch (source) {
+          case LogSource.OfTask _ ->
+              source.tasks(view).stream()
+                  .map(task ->
+                      new Access(
+                          Actor.current(),
+                          Action.READ_LOGS,
+                          task,
+                          view.nameOf(task),
+                          view.specOf(task),
+                          List.of()))
+                  .toList();
+          case LogSource.OfService(ServiceId id) ->
+              Stream.ofNullable(view.service(id)).map(toService).toList();
+          case LogSource.OfLabel(String key, String value) ->
+              view.services().stream()
+                  .filter(service -> value.equals(service.spec().labels().get(key)))
+                  .map(toService)
+                  .toList();
+        };
+    if (!accesses.isEmpty()) {
+      String subject =
+          accesses.stream()
+              .map(access -> access.service().name())
+              .collect(Collectors.joining(", "));
+      var _ = console.admitTransfer(accesses, subject);
+    }
   }
 
   private LogSubscription read(LogSource source, LogQuery query, LogReceiver receiver) {

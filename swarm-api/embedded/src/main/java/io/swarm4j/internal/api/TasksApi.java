@@ -16,6 +16,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.UsageReport;
 import io.swarm4j.model.internal.Durations;
 import io.swarm4j.scheduler.Explanation;
+import io.swarm4j.store.Actor;
 import io.swarm4j.store.View;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
@@ -94,12 +95,20 @@ public record TasksApi(Host host) implements Tasks {
   }
 
   @Override
-  public Interaction exec(String task, ExecSpec spec, ExecStreams streams) {
+  public Interaction exec(String task, ExecSpec given, ExecStreams streams) {
+    ExecSpec spec = given.withActor(actor(given.actor()));
     View view = host.view();
     Task found = Lookup.TO_CHANGE.task(view, task);
     ExecSpec admitted =
-        host.chain().hasHooks() ? host.join(host.chain().command(view, found, spec)) : spec;
+        host.chain().reviews(found.scope())
+            ? host.join(host.chain().command(view, found, spec))
+            : spec;
     return host.taskAccess().console().exec(view, found, admitted, streams);
+  }
+
+  /** Returns the user of {@code Swarm.as}, or else the one that the caller has named. */
+  private static String actor(String named) {
+    return Actor.current().isEmpty() ? named : Actor.current();
   }
 
   @Override
@@ -168,7 +177,7 @@ public record TasksApi(Host host) implements Tasks {
     View view = host.view();
     return host.taskAccess()
         .console()
-        .attach(view, Lookup.TO_CHANGE.task(view, task), actor, stdin, streams);
+        .attach(view, Lookup.TO_CHANGE.task(view, task), actor(actor), stdin, streams);
   }
 
   @Override

@@ -4,26 +4,17 @@ import io.swarm4j.agent.internal.FileRequest;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.ConflictException;
-import io.swarm4j.model.Id;
-import io.swarm4j.model.Meta;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.ServiceId;
-import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
-import io.swarm4j.model.TaskId;
-import io.swarm4j.model.TaskState;
-import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
-import io.swarm4j.store.Actor;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import io.swarm4j.store.internal.VolumeIndex;
@@ -61,8 +52,6 @@ record VolumeFilesApi(Host host, boolean isOperator, String volume) {
    * without a leader.
    */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
-
-  private static final String NO_ID = "0".repeat(Id.TEXT_LENGTH);
 
   /** A volume that a user has named, with its record if it has one. */
   private record Named(TransferPlans plans, String name, @Nullable Volume copy) {
@@ -296,49 +285,14 @@ record VolumeFilesApi(Host host, boolean isOperator, String volume) {
     String prefix = host.scope().isEmpty() ? "" : host.scope() + "/";
     List<Access> accesses = new ArrayList<>();
     for (Service service : named.plans().services(named.name(), named.copy())) {
-      Task task =
-          state.tasksOf(service.id()).stream()
-              .max(Comparator.comparingLong(Task::generation))
-              .orElseGet(() -> placeholder(service.id()));
-      accesses.add(
-          new Access(
-              Actor.current(),
-              action,
-              task,
-              prefix + service.name() + "." + task.slot(),
-              service.spec(),
-              List.of(named.name())));
+      accesses.add(ServiceAccesses.of(state, service, action, List.of(named.name())));
     }
     if (accesses.isEmpty()) {
-      accesses.add(
-          new Access(
-              Actor.current(),
-              action,
-              placeholder(ServiceId.parse(NO_ID)),
-              prefix + "none.1",
-              ServiceSpec.of("none", "none"),
-              List.of(named.name())));
+      accesses.add(ServiceAccesses.ofNone(host.scope(), action, List.of(named.name())));
     }
     return host.taskAccess()
         .console()
         .admitTransfer(accesses, prefix + named.name() + "@" + hostname);
-  }
-
-  private Task placeholder(ServiceId service) {
-    return new Task(
-        TaskId.parse(NO_ID),
-        Meta.NEW.in(host.scope()),
-        service,
-        0,
-        new SlotKey.Numbered(1),
-        null,
-        TaskState.SHUTDOWN,
-        TaskStatus.of(TaskState.SHUTDOWN, host.now(), ""),
-        List.of(),
-        List.of(),
-        0,
-        0,
-        null);
   }
 
   private static boolean isReady(@Nullable Node node) {
