@@ -241,7 +241,8 @@ public interface SwarmVolumes {
 
   /**
    * Lists what an operator should check before {@linkplain #confirmRestore confirming a restore}.
-   * These are the nodes that have not reported, and the volumes of which nodes have further copies.
+   * These are the nodes that have not reported, the volumes of which nodes have further copies, and
+   * the client certificates and nodes of a backup that the swarm trusts again.
    *
    * @return one sentence for each finding, or an empty list if there is none or nothing is to be
    *     confirmed
@@ -253,9 +254,10 @@ public interface SwarmVolumes {
   }
 
   /**
-   * Lets tasks start with local volumes again after a restore or a forced new cluster. The restored
-   * records may be outdated, so first {@linkplain #accept accept} the current copy of each volume
-   * that {@link #checkRestore} names. This method does nothing if nothing is to be confirmed.
+   * Lets tasks start with local volumes again after a restore or a forced new cluster, and accepts
+   * the client certificates of the backup again. The restored records may be outdated, so first
+   * {@linkplain #accept accept} the current copy of each volume that {@link #checkRestore} names.
+   * This method does nothing if nothing is to be confirmed.
    *
    * @throws io.swarm4j.model.PermissionDeniedException if this is the view of a tenant
    * @since 0.13.0

@@ -369,7 +369,9 @@ class LaggingFollowerTest {
           volume.run();
         });
     Payload unconfirmed =
-        Encoded.of(LostRevisions.class, new LostRevisions(List.of(), true, List.of()));
+        Encoded.of(
+            LostRevisions.class,
+            new LostRevisions(List.of(), true, List.of(), List.of(), List.of()));
     Runnable restored =
         () ->
             managers.write(tx -> {

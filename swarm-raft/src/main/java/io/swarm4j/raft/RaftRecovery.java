@@ -202,7 +202,7 @@ public final class RaftRecovery {
           id,
           group,
           KeyRing.create(Chance.secure()),
-          Epochs.begin(state, time.now()),
+          Epochs.restore(state, time.now()),
           time);
     } catch (IOException failed) {
       throw new UnavailableException(

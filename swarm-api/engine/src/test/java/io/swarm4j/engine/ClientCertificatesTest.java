@@ -236,4 +236,43 @@ class ClientCertificatesTest {
     assertThatThrownBy(() -> certificates.issue(ann, DAY).writeTo(taken))
         .isInstanceOf(ConflictException.class);
   }
+
+  @Test
+  void aRestoreReplacesTheJoinTokensAndSuspendsTheCertificatesOfItsBackup() throws IOException {
+    Path kept = folder.resolve("kept");
+    Path revoked = folder.resolve("revoked");
+    Path backup = folder.resolve("backup");
+    String key;
+    String token;
+    try (SwarmNode lost = SwarmNode.builder(folder.resolve("lost")).listen("127.0.0.1:0").start()) {
+      lost.init();
+      lost.swarm().scopes().create("acme", ScopeQuota.NONE);
+      ClientCertificates.of(lost.swarm())
+          .issue(new Caller("kept", "", ScopeRole.READ), DAY)
+          .writeTo(kept);
+      ClientCertificates.of(lost.swarm())
+          .issue(new Caller("ann", "acme", ScopeRole.READ), DAY)
+          .writeTo(revoked);
+      token = lost.joinToken(NodeRole.WORKER);
+      key = lost.backup(backup);
+    }
+
+    try (SwarmNode node =
+            SwarmNode.builder(folder.resolve("restored"))
+                .listen("127.0.0.1:0")
+                .restore(backup, key);
+        EngineApi api = EngineApi.of(node).tls(TenantFixture.ANY_PORT).start()) {
+      assertThat(node.joinToken(NodeRole.WORKER)).isNotEqualTo(token);
+      assertThat(ask(api, kept, "GET /services")).contains("401", "suspended");
+      assertThat(ask(api, revoked, "GET /services")).contains("401", "suspended");
+      assertThat(node.swarm().volumes().checkRestore())
+          .anyMatch(line -> line.contains("ann of scope acme"));
+
+      ClientCertificates.of(node.swarm()).revoke("acme", "ann");
+      node.swarm().volumes().confirmRestore();
+
+      assertThat(ask(api, kept, "GET /services")).contains("200 OK");
+      assertThat(ask(api, revoked, "GET /services")).contains("401", "revoked");
+    }
+  }
 }

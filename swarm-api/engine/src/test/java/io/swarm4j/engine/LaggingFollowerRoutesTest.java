@@ -208,7 +208,9 @@ class LaggingFollowerRoutesTest {
     query("POST /swarm4j/volumes/accept", onlyVolume, "volume=data@w1&node=m1");
     query("POST /swarm4j/volumes/release", onlyVolume, "volume=data@w1");
     Payload unconfirmed =
-        Encoded.of(LostRevisions.class, new LostRevisions(List.of(), true, List.of()));
+        Encoded.of(
+            LostRevisions.class,
+            new LostRevisions(List.of(), true, List.of(), List.of(), List.of()));
     Runnable restored =
         () ->
             managers.write(tx -> {

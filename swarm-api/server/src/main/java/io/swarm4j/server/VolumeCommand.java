@@ -135,7 +135,7 @@ final class VolumeCommand {
   @Command(
       name = "confirm-restore",
       description =
-          "Lets tasks start with local volumes after a restore or a forced new cluster. First lists the silent nodes and the further copies.")
+          "Lets tasks start with local volumes after a restore or a forced new cluster, and accepts the client certificates of the backup again. First lists what to check.")
   int confirmRestore(
       @Mixin NodeSocket socket,
       @Option(names = "--yes", description = "Confirms even if the list is not empty.")

@@ -1,11 +1,14 @@
 package io.swarm4j.store.internal;
 
+import io.swarm4j.model.Authority;
 import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.FormerLeases;
+import io.swarm4j.security.JoinToken;
 import io.swarm4j.store.StoredHistory;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Time;
@@ -15,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,6 +102,30 @@ public final class Epochs {
    * volumes is kept, because no later scope has that scope's id.
    */
   public static View begin(View state, Instant now) {
+    return begin(state, now, false);
+  }
+
+  /**
+   * Returns the state with which a swarm continues from a backup, as {@link #begin} does. The
+   * backup may have credentials that were withdrawn since, so its join tokens are replaced and its
+   * client certificates are suspended.
+   */
+  public static View restore(View backup, Instant now) {
+    return begin(backup, now, true);
+  }
+
+  private static Cluster withNewTokens(Cluster cluster) {
+    Authority authority = cluster.authority();
+    return authority == null
+        ? cluster
+        : cluster.withAuthority(
+            authority.withSecrets(
+                Stream.of(NodeRole.WORKER, NodeRole.MANAGER)
+                    .map(role -> new Authority.JoinSecret(role, JoinToken.newSecret(), null, false))
+                    .toList()));
+  }
+
+  private static View begin(View state, Instant now, boolean fromBackup) {
     long byClock = TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, now));
     long revision =
         byClock > Math.max(state.revision(), SKIP_WITHOUT_CLOCK)
@@ -109,7 +137,8 @@ public final class Epochs {
         objects.add(task.withGeneration(task.generation() + revision - state.revision()));
       } else if (object instanceof Cluster cluster) {
         objects.add(
-            new FormerLeases(FormerLeases.of(cluster).remaining(), true).storeIn(cluster, now));
+            new FormerLeases(FormerLeases.of(cluster).remaining(), true)
+                .storeIn(fromBackup ? withNewTokens(cluster) : cluster, now));
       } else if (object instanceof StoredRecord record && deletesOneVolume(record)) {
         LOG.warn(
             "The pending deletion of volume {} on node {} is cancelled, because a newer volume may have that name. If you do not need the data, remove the volume on that node.",
@@ -120,7 +149,7 @@ public final class Epochs {
       }
     }
     if (!state.nodes().isEmpty()) {
-      objects.add(LostRevisions.after(state, revision, now));
+      objects.add(LostRevisions.after(state, revision, now, fromBackup));
     }
     List<byte[]> history = new ArrayList<>();
     StoredHistory.parts(state).forEach(history::add);

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link SwarmVolumes} as transactions on the leader. */
@@ -191,7 +192,11 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
   @Override
   public List<String> checkRestore() {
     requireOperator();
-    return VolumeFindings.ofRestore(Confinement.whole(engine.view()));
+    View whole = Confinement.whole(engine.view());
+    return Stream.concat(
+            VolumeFindings.ofRestore(whole).stream(),
+            LostRevisions.of(whole).regainedTrust(whole).stream())
+        .toList();
   }
 
   @Override

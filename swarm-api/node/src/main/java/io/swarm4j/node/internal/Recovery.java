@@ -2,7 +2,6 @@ package io.swarm4j.node.internal;
 
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.Authority;
-import io.swarm4j.model.ClientAuthority;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterId;
 import io.swarm4j.model.ConflictException;
@@ -34,16 +33,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Performs offline operations on a node's data directory: writing and restoring a backup, and
  * forcing a new cluster after the quorum is lost. All methods block.
  */
 public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
-
-  private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
 
   private interface Work<T> {
     T on(NodeDirectory directory);
@@ -135,7 +130,6 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
       directory.save(new Memory(settings.hostname(), "", List.of()));
       return directory;
     });
-    warnOfRevocations(state);
   }
 
   /**
@@ -150,18 +144,6 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
       }
       return directory;
     });
-  }
-
-  private static void warnOfRevocations(View state) {
-    ClientAuthority clients = state.cluster().clientAuthority();
-    int certificates =
-        (clients == null ? 0 : clients.certificates().size())
-            + state.scopes().stream().mapToInt(scope -> scope.certificates().size()).sum();
-    if (certificates > 0) {
-      LOG.warn(
-          "The backup holds {} client certificates. Any that were revoked after the backup are valid again. Check them with swarm4j certificate ls, and revoke them before you open the API port.",
-          certificates);
-    }
   }
 
   /**

@@ -9,6 +9,7 @@ import io.swarm4j.model.Scope;
 import io.swarm4j.node.internal.pki.ApiAuthority;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.LostRevisions;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Objects;
@@ -143,6 +144,10 @@ public record Authenticator(
       throw refused("the scope of the client certificate has been removed");
     }
     String fingerprint = Certificates.fingerprint(certificate);
+    if (LostRevisions.of(state).suspended().contains(fingerprint)) {
+      throw refused(
+          "the client certificate is suspended, because the swarm was restored from a backup; ask the operator to run swarm4j volume confirm-restore");
+    }
     return IssuedCertificates.of(state, scope).stream()
         .filter(each -> each.fingerprint().equals(fingerprint))
         .map(each -> new Identity(each.name(), scope == null ? null : scope.id(), each.role()))
