@@ -2,11 +2,11 @@ package io.swarm4j.examples;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.EngineApi;
+import io.swarm4j.engine.LivePage;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.SwarmException;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,9 +24,11 @@ final class Apis implements AutoCloseable {
    *
    * @param folder the folder for the Unix sockets, each named after its node, or null for no
    *     sockets
-   * @param page the port on 127.0.0.1 for the first node's dashboard and API, or null for none
+   * @param page the port on 127.0.0.1 for the live page, or null for none
    */
   record Endpoints(@Nullable Path folder, @Nullable Integer page) {}
+
+  private @Nullable LivePage page;
 
   /**
    * Starts the APIs and prints their addresses.
@@ -46,10 +48,8 @@ final class Apis implements AutoCloseable {
       }
     }
     if (endpoints.page() != null) {
-      InetSocketAddress address = new InetSocketAddress("127.0.0.1", endpoints.page());
-      String name = names.get(0);
-      String host = all.serve(EngineApi.of(swarm, name).openTcp(address), name, bed);
-      out.println("dashboard: " + host.replaceFirst("^tcp", "http") + "/dashboard/");
+      all.page = LivePage.open(swarm, endpoints.page());
+      out.println("dashboard: " + all.page.uri());
     }
     return all;
   }
@@ -73,6 +73,9 @@ final class Apis implements AutoCloseable {
 
   @Override
   public void close() {
+    if (page != null) {
+      page.close();
+    }
     apis.forEach(EngineApi::close);
   }
 }

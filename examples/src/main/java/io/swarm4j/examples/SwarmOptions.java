@@ -39,8 +39,7 @@ final class SwarmOptions {
       names = "--page",
       paramLabel = "PORT",
       description =
-          "Serves a live dashboard of the swarm on this port of 127.0.0.1. The port also serves the"
-              + " Docker Engine API, and every user of this machine can reach it.")
+          "Serves a read-only live page of the swarm on this port of 127.0.0.1, and prints its address.")
   private @Nullable Integer page;
 
   @Option(

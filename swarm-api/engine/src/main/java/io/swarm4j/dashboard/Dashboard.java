@@ -37,14 +37,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves a read-only web page that shows the nodes, services and tasks of a swarm live.
  *
- * <p>{@link io.swarm4j.engine.EngineApi} and {@link io.swarm4j.engine.MonitorApi} each create a
- * dashboard and serve it under {@code /dashboard/}, so most applications only open a port:
- *
- * <pre>{@code
- * EngineApi api =
- *     EngineApi.of(swarm, "m1").openTcp(new InetSocketAddress("127.0.0.1", 2375)).start();
- * // The page is at http://127.0.0.1:2375/dashboard/
- * }</pre>
+ * <p>Most applications open a {@link io.swarm4j.engine.LivePage}. {@link
+ * io.swarm4j.engine.EngineApi} and {@link io.swarm4j.engine.MonitorApi} also serve a dashboard
+ * under {@code /dashboard/}.
  *
  * <p>All URLs in the page are relative, so the page works behind any path prefix, and it loads
  * nothing from other hosts. The dashboard does not authenticate requests. See {@code
