@@ -7,6 +7,7 @@ import io.swarm4j.store.file.DirectoryLock;
 import io.swarm4j.store.file.StorageException;
 import io.swarm4j.store.internal.DirectorySync;
 import io.swarm4j.store.internal.DiskSpace;
+import io.swarm4j.store.internal.LocalFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,8 @@ record MemberDirectory(RaftOptions options, boolean fixedVoters) {
     try {
       // Checks first, so that a foreign directory or that of a newer version is left unchanged.
       newMember().verify(options.directory());
-      lock = DirectoryLock.take(Files.createDirectories(options.directory()));
+      lock =
+          DirectoryLock.take(LocalFiles.makePrivate(Files.createDirectories(options.directory())));
     } catch (StorageException inUse) {
       throw RaftFailures.inUse(options, inUse);
     } catch (IOException failed) {

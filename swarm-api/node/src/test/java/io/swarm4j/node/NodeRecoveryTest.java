@@ -36,6 +36,7 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -328,5 +331,26 @@ class NodeRecoveryTest {
 
     SwarmNode restored = nodes.own(nodes.builder("n1").restore(file, key));
     assertThat(restored.swarm().services().get("web")).isNotNull();
+  }
+
+  @Test
+  @EnabledOnOs({OS.LINUX, OS.MAC})
+  void onlyTheOwnerCanReadTheLogAndABackupInAnOpenFolder() throws IOException {
+    Path folder =
+        Files.setPosixFilePermissions(
+            Files.createDirectory(root.resolve("open")),
+            PosixFilePermissions.fromString("rwxr-xr-x"));
+    SwarmNode node = nodes.own(nodes.builder("open").start());
+    node.init();
+    var _ = node.backup(folder.resolve("backup"));
+
+    try (Stream<Path> files = Files.list(folder)) {
+      assertThat(files.filter(file -> !file.getFileName().toString().startsWith("lock")))
+          .hasSizeGreaterThan(2)
+          .allSatisfy(file ->
+              assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                  .as("%s", file)
+                  .endsWith("------"));
+    }
   }
 }

@@ -65,6 +65,9 @@ final class NioDisk implements Disk {
 
   @Override
   public DiskFile create(String name) throws IOException {
+    if (!Files.exists(directory.resolve(name))) {
+      LocalFiles.createPrivateFile(directory.resolve(name));
+    }
     return new NioFile(
         directory,
         FileChannel.open(
@@ -80,7 +83,9 @@ final class NioDisk implements Disk {
     return new NioFile(
         directory,
         FileChannel.open(
-            directory.resolve(name), StandardOpenOption.READ, StandardOpenOption.WRITE));
+            LocalFiles.makePrivate(directory.resolve(name)),
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE));
   }
 
   @Override

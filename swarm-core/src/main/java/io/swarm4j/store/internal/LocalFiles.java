@@ -15,8 +15,10 @@ import java.nio.file.attribute.AclEntryType;
 import java.nio.file.attribute.AclFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -54,6 +56,27 @@ public final class LocalFiles {
       Files.createDirectories(directory);
       restrictToOwner(directory, Set.of(AclEntryFlag.FILE_INHERIT, AclEntryFlag.DIRECTORY_INHERIT));
     }
+  }
+
+  /**
+   * Takes the permissions of the group and of others from one of the swarm's own files or
+   * directories. A file system that refuses this, such as some network shares, causes a warning.
+   */
+  public static Path makePrivate(Path path) {
+    try {
+      if (isPosix(path)) {
+        Set<PosixFilePermission> permissions = new HashSet<>(Files.getPosixFilePermissions(path));
+        if (permissions.retainAll(PosixFilePermissions.fromString("rwx------"))) {
+          Files.setPosixFilePermissions(path, permissions);
+        }
+      }
+    } catch (IOException refused) {
+      LOG.warn(
+          "{} stays readable by other users, because its permissions cannot be changed: {}",
+          path,
+          refused.toString());
+    }
+    return path;
   }
 
   /** Checks whether the file system of a path has POSIX permissions, which Windows lacks. */
@@ -114,7 +137,7 @@ public final class LocalFiles {
    */
   public static void replace(Path file, byte[] content) throws IOException {
     Path draft = Files.write(file.resolveSibling(file.getFileName() + ".new"), content);
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    Files.move(makePrivate(draft), file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   /**

@@ -8,6 +8,7 @@ import io.swarm4j.raft.RaftRecovery;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.DirectorySync;
+import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.store.seal.SealedState;
 import io.swarm4j.store.seal.UnlockKey;
@@ -90,7 +91,7 @@ public final class Backups {
         if (!summary.equals(BackupSummary.read(staged))) {
           throw new IOException("the disk has not returned the summary that was written");
         }
-        replace(file, staged);
+        replace(file, LocalFiles.makePrivate(staged));
       } finally {
         Files.deleteIfExists(staged);
       }

@@ -35,7 +35,7 @@ record FormerStates(Path directory, List<String> files) {
 
   /** Moves the node's current state aside. */
   void add() throws IOException {
-    Files.createDirectories(unfinished());
+    LocalFiles.createPrivateDirectories(unfinished());
     DirectorySync.sync(folder());
     DirectorySync.sync(directory);
     finish();

@@ -142,7 +142,7 @@ public final class NodeDirectory implements AutoCloseable {
    */
   public static NodeDirectory open(Path path) {
     try {
-      Files.createDirectories(path);
+      LocalFiles.createPrivateDirectories(path);
       NodeDirectory opened = new NodeDirectory(path, DirectoryLock.take(path));
       try {
         opened.formerStates().finish();
