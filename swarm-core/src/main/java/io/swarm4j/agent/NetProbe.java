@@ -10,6 +10,8 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * time of a probe.
  */
 public final class NetProbe {
+  private static final Pattern UNSAFE =
+      Pattern.compile("[^-\\w.~!$&'()*+,;=:@/?%\\[\\]]|%(?!\\p{XDigit}{2})");
   private static final int HEALTHY_FROM = 200;
   private static final int HEALTHY_BEFORE = 400;
   private static final int MAX_LINE_LENGTH = 512;
@@ -63,7 +67,7 @@ public final class NetProbe {
     try (Socket socket = connect(source, address, port, timeout)) {
       String request =
           "GET "
-              + path
+              + encoded(path)
               + " HTTP/1.1\r\nHost: "
               + address.getHostAddress()
               + ":"
@@ -74,6 +78,20 @@ public final class NetProbe {
     } catch (IOException failure) {
       return failed(address, port, failure);
     }
+  }
+
+  /**
+   * Percent-encodes the characters that a request line cannot have, and keeps the query and
+   * existing escapes.
+   */
+  private static String encoded(String path) {
+    return UNSAFE
+        .matcher(path)
+        .replaceAll(found ->
+            HexFormat.of()
+                .withPrefix("%")
+                .withUpperCase()
+                .formatHex(found.group().getBytes(StandardCharsets.UTF_8)));
   }
 
   /**

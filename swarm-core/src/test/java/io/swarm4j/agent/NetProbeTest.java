@@ -97,4 +97,18 @@ class NetProbeTest {
     assertThat(result.healthy()).isFalse();
     over.await();
   }
+
+  @Test
+  void aPathIsPercentEncodedButKeepsItsQueryAndItsEscapes() throws Exception {
+    try (ServerSocket server = new ServerSocket(0, 1, HERE)) {
+      var _ =
+          NetProbe.http(
+              HERE, server.getLocalPort(), "/б a%2F100%?x=1&y=\r\nHost: z", Duration.ofMillis(50));
+
+      try (Socket socket = server.accept()) {
+        assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1))
+            .startsWith("GET /%D0%B1%20a%2F100%25?x=1&y=%0D%0AHost:%20z HTTP/1.1\r\n");
+      }
+    }
+  }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,8 @@ final class KnownPorts {
       Pattern.compile(
           "(?<![\\w.])(?:(127(?:\\.(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)){3})|(\\d{2,5}))(?![\\w.])");
 
+  private static final Pattern WORD = Pattern.compile("(?!(?<=(^| )-)h\\w)[A-Za-z][\\w-]{0,62}");
+  private static final int MAX_NAMES = 200;
   private static final int HIGHEST = 65_535;
 
   /**
@@ -169,6 +172,21 @@ final class KnownPorts {
     }
     reached = HOST.matcher(reached).replaceAll(found -> "$1" + address(origin, found.group(2)));
     return beside ? LOCALHOST.matcher(reached).replaceAll("" + assigned().get(0)) : reached;
+  }
+
+  /**
+   * Returns the names of the swarm that occur in some texts, each in the form {@code name=address}.
+   */
+  Stream<String> namesIn(Stream<String> texts) {
+
+    return texts
+        .filter(_ -> named && shared == null)
+        .flatMap(text -> WORD.matcher(text).results().map(MatchResult::group))
+        .distinct()
+        .limit(MAX_NAMES)
+        .map(host -> Map.entry(host, address("an exec command", host)))
+        .filter(found -> !found.getKey().equals(found.getValue()))
+        .map(found -> found.getKey() + "=" + found.getValue());
   }
 
   /**

@@ -56,17 +56,17 @@ final class SideProcess {
   Interaction start(ExecSpec spec, ExecStreams streams, Loop loop) {
     TerminalWindow window = new TerminalWindow(loop, work);
     CompletableFuture<Integer> code =
-        work.callUntilDone(() -> run(spec, streams, window::commandStarted));
+        work.callUntilDone(() -> run(spec, false, streams, window::commandStarted));
     Runnable end = () -> code.complete(KILLED);
     return Interaction.of(code.minimalCompletionStage(), window::resize, end);
   }
 
   /** Runs a command and returns its exit code, or 127 if the command does not exist. */
-  private int run(ExecSpec spec, ExecStreams streams, Consumer<Process> started)
+  private int run(ExecSpec spec, boolean isCheck, ExecStreams streams, Consumer<Process> started)
       throws IOException, InterruptedException {
     List<String> command = spec.command();
     PseudoTerminal terminal = spec.tty() ? PseudoTerminal.ofThisMachine() : null;
-    Optional<ProcessBuilder> builder = launch.auxiliaryCommand(spec, terminal);
+    Optional<ProcessBuilder> builder = launch.auxiliaryCommand(spec, isCheck, terminal);
     if (builder.isEmpty()) {
       String text = "no such command: " + String.join(" ", command) + "\n";
       streams.stderr().write(text.getBytes(StandardCharsets.UTF_8));
@@ -113,7 +113,7 @@ final class SideProcess {
       throws IOException, InterruptedException {
     ProbeOutput output = new ProbeOutput();
     ExecStreams streams = new ExecStreams(InputStream.nullInputStream(), output, output);
-    int code = run(ExecSpec.builder().command(command).build(), streams, process -> {});
+    int code = run(ExecSpec.builder().command(command).build(), true, streams, process -> {});
     return new ProbeResult(code == 0, code, redact.apply(output.text()));
   }
 

@@ -7,6 +7,7 @@ import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.FileTarget;
+import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.process.ProcFs.MarkedProcess;
@@ -22,6 +23,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -41,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TaskLauncher {
   private static final Path NULL_DEVICE = Path.of("/dev/null");
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(address|port|SWARM_\\w+)}");
 
   private final TaskContext context;
   private final ProcessImages.Entry image;
@@ -126,10 +130,15 @@ final class TaskLauncher {
     placeholders.putAll(all);
     placeholders.compute("PORT", (name, any) -> port);
     all.replaceAll((name, value) ->
-        value.equals(context.env().getOrDefault(name, image.env().get(name)))
+        value.equals(context.env().getOrDefault(name, image.env().get(name))) && !isParameter(name)
             ? mapped("its variable " + name, name, value, false)
             : value);
     return all;
+  }
+
+  private boolean isParameter(String variable) {
+    JobPolicy job = context.service().effectiveJob();
+    return job.parameters().containsKey(variable) || job.required().contains(variable);
   }
 
   /**
@@ -171,7 +180,7 @@ final class TaskLauncher {
    */
   private String origin(List<String> words, int index, boolean beside) {
     if (beside) {
-      return "argument " + index + " of its health check or of an exec command";
+      return "argument " + index + " of its health check";
     }
     int inCommand = spec().args().size() - (words.size() - index);
     return inCommand >= 0 ? "word " + (inCommand + 1) + " of its command" : "its entrypoint";
@@ -310,8 +319,16 @@ final class TaskLauncher {
    *
    * @param terminal the pseudo-terminal to run the command on, or null for none
    */
-  Optional<ProcessBuilder> auxiliaryCommand(ExecSpec spec, @Nullable PseudoTerminal terminal) {
-    List<String> words = mapped(spec.command(), true);
+  Optional<ProcessBuilder> auxiliaryCommand(
+      ExecSpec spec, boolean isCheck, @Nullable PseudoTerminal terminal) {
+    List<String> given = spec.command();
+    List<String> words =
+        isCheck
+            ? mapped(given, true)
+            : Stream.concat(
+                    mapped(given.subList(0, 1), true).stream(),
+                    given.stream().skip(1).map(this::withPlaceholders))
+                .toList();
     NativeEncoding.OF_THIS_JVM.requireEncodable(words, spec.env());
     if (find(words.get(0)).isEmpty()) {
       return Optional.empty();
@@ -320,13 +337,27 @@ final class TaskLauncher {
     if (terminal != null) {
       builder.environment().putIfAbsent("TERM", "xterm");
     }
-    spec.env()
-        .forEach((name, value) ->
-            set(builder, name, mapped("the exec variable " + name, name, value, true)));
+    if (!isCheck) {
+      // The clients of stand-ins look up their hosts in this list, which is never empty.
+      Stream<String> names =
+          ports.namesIn(Stream.concat(given.stream(), spec.env().values().stream()));
+      set(builder, "SWARM_EXEC", names.collect(Collectors.joining(" ", " ", "")));
+    }
+    spec.env().forEach((name, value) -> set(builder, name, withPlaceholders(value)));
     if (spec.workingDir() != null) {
       builder.directory(workingDir().resolve(spec.workingDir()).toFile());
     }
     return Optional.of(builder);
+  }
+
+  /**
+   * Replaces only the documented placeholders, because the rest of a command is its caller's text.
+   */
+  private String withPlaceholders(String text) {
+    return PLACEHOLDER
+        .matcher(text)
+        .replaceAll(
+            found -> Matcher.quoteReplacement(extension.expand(found.group(), placeholders)));
   }
 
   private ProcessBuilder builder(List<String> command) {

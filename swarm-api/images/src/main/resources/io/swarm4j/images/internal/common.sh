@@ -49,6 +49,56 @@ exec_with_ports() { # SHORT-OPTION PROGRAM ARGUMENT...
   exec "$@"
 }
 
+# Prints the host that a client of an exec command is to call. The swarm does not rewrite such a command, so a loopback address or
+# the name of a service would lead to a server of this machine.
+# SWARM_EXEC lists the addresses of the names in the command. The brackets keep the runtime from rewriting the patterns.
+client_host() { # HOST
+  case ${SWARM_EXEC:+exec}:$1 in
+    exec:local[h]ost | exec:127.0.0.[1] | exec:::1 | 'exec:[::1]' | "exec:${HOSTNAME:-.}")
+      printf '%s\n' "${SWARM_NETWORK_HOST:-$SWARM_TASK_ADDRESS}" ;;
+    exec: | exec:*[./:]* | :*) printf '%s\n' "$1" ;;
+    *)
+      for known in $SWARM_EXEC; do [ "${known%=*}" != "$1" ] || { printf '%s\n' "${known#*=}" && return; }; done
+      fail "'$1' is no service with one address on this task's networks: omit the host for this task, or pass an address"
+      ;;
+  esac
+}
+
+# Prints a URL whose host has passed through client_host, and whose port has passed through machine_port.
+client_url() { # URL
+  rest=${1#*://}
+  authority=${rest%%[/?]*}
+  place=${authority##*@}
+  case $place in *:[0-9]*[0-9]) host=${place%:*} port=:$(machine_port "${place##*:}") ;; *) host=$place port= ;; esac
+  host=$(client_host "$host") || exit 1
+  printf '%s\n' "${1%%://*}://${authority%"$place"}$host$port${rest#"$authority"}"
+}
+
+# Replaces this shell by a client, with its hosts passed through client_host. The caller defines the function client_word,
+# which changes the variable "word" if the client's own syntax names a host in it. The variable "previous" has the argument before it.
+exec_client() { # PORT-OPTION PROGRAM ARGUMENT...
+  previous=
+  for word; do
+    shift
+    given=$word
+    case ${SWARM_EXEC:+exec}:$previous:$word in
+      exec:-h:* | exec:--host:*) word=$(client_host "$word") ;;
+      exec:*) client_word ;;
+    esac
+    set -- "$@" "$word"
+    previous=$given
+  done
+  exec_with_ports "$@"
+}
+
+# Passes the host in the variable "word" through client_host, if that is an option such as -hNAME or --host=NAME.
+attached_host() {
+  case $word in
+    --host=*) word=--host=$(client_host "${word#*=}") ;;
+    -h?*) word=-h$(client_host "${word#-h}") ;;
+  esac
+}
+
 # Prints where a path of the container is on this machine. A path that no mount covers belongs to the task, not to the machine.
 in_task() { # PATH
   while IFS=$tab read -r target source; do

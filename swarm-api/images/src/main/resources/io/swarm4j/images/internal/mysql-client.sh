@@ -11,4 +11,8 @@ case ${1:-} in --no-defaults | --defaults-file=* | --defaults-extra-file=*)
   options=$(printf '%s\n' "$1" | sed s/-extra-file=/-file=/)
   shift
 esac
-exec_with_ports -P "$program" "$options" "$@"
+[ -z "${MYSQL_HOST:-}" ] || MYSQL_HOST=$(client_host "$MYSQL_HOST")
+client_word() {
+  [ "$previous" = -e ] || attached_host
+}
+exec_client -P "$program" "$options" "$@"

@@ -2,4 +2,7 @@
 # Arguments: the program, one unused argument, and the client's arguments.
 program=$1
 shift 2
-exec_with_ports -p "$program" -h "${SWARM_NETWORK_HOST:-$SWARM_TASK_ADDRESS}" -p 6379 "$@"
+client_word() {
+  [ "$previous" != -u ] || word=$(client_url "$word")
+}
+exec_client -p "$program" -h "${SWARM_NETWORK_HOST:-$SWARM_TASK_ADDRESS}" -p 6379 "$@"

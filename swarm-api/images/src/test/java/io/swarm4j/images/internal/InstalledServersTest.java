@@ -113,6 +113,28 @@ class InstalledServersTest {
     swarm.stacks().awaitConverged("shop", LIMIT);
 
     assertThat(sql("SELECT name FROM goods").output()).isEqualTo("tea\nsalt\n23\n");
+    for (String place :
+        List.of(
+            "-hlocalhost",
+            "--host=127.0.0.1",
+            "postgresql://localhost:5432/shop",
+            "host=localhost dbname=shop")) {
+      assertThat(
+              exec(
+                      "db",
+                      "env",
+                      "PGDATABASE=shop",
+                      "PGPASSWORD=it's secret",
+                      "psql",
+                      "-wAtU",
+                      "clerk",
+                      "-c",
+                      "SELECT 7",
+                      place)
+                  .output())
+          .as(place)
+          .isEqualTo("7\n");
+    }
     String remote = "psql -w -h $(printenv SWARM_TASK_ADDRESS) -U clerk shop -c ''";
     assertThat(exec("db", "sh", "-c", "PGPASSWORD=wrong " + remote).errors())
         .contains("password authentication failed");
@@ -199,6 +221,13 @@ class InstalledServersTest {
         .contains("7000000");
     assertThat(exec("cache", "redis-cli", "dbsize").output()).isEqualTo("0\n");
     assertThat(exec("cache", "redis-cli", "-h", "other", "dbsize").output()).isEqualTo("1\n");
+    assertThat(exec("other", "redis-cli", "-h", "localhost", "dbsize").output()).isEqualTo("1\n");
+    assertThat(exec("other", "redis-cli", "-u", "redis://127.0.0.1:6379", "dbsize").output())
+        .isEqualTo("1\n");
+    assertThat(exec("other", "redis-cli", "-h", "unknown", "dbsize").errors())
+        .contains("is no service");
+    assertThat(exec("other", "redis-cli", "echo", "cache:6379 /etc/cache.conf ${HOME}").output())
+        .isEqualTo("cache:6379 /etc/cache.conf ${HOME}\n");
   }
 
   @Test
