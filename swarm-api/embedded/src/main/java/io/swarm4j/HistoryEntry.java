@@ -2,6 +2,7 @@ package io.swarm4j;
 
 import io.swarm4j.model.FieldChange;
 import io.swarm4j.model.Id;
+import io.swarm4j.model.internal.Printable;
 import java.time.Instant;
 import java.util.List;
 
@@ -77,6 +78,6 @@ public record HistoryEntry(
    */
   @Override
   public String toString() {
-    return name + " " + text + (cause.isEmpty() ? "" : ", because " + cause);
+    return Printable.line(name + " " + text + (cause.isEmpty() ? "" : ", because " + cause));
   }
 }

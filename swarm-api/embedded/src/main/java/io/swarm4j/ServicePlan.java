@@ -4,6 +4,7 @@ import io.swarm4j.model.FieldChange;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.internal.RecordText;
 import java.time.Duration;
 import java.util.List;
 
@@ -99,5 +100,11 @@ public record ServicePlan(
   /** {@return the predicted time until the last task has started or stopped, including delays} */
   public Duration duration() {
     return steps.isEmpty() ? Duration.ZERO : steps.get(steps.size() - 1).after();
+  }
+
+  /** {@return a description that hides the values which could be passwords, as events do} */
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

@@ -2,6 +2,7 @@ package io.swarm4j;
 
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
+import io.swarm4j.model.internal.RecordText;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -62,5 +63,11 @@ public record WorkerStatus(
    *     learned that its lease had ended. This can be true for a run that was cancelled or has
    *     timed out. A completed run cannot be retried
    */
-  public record Run(JobRun run, String member, String error, String result, boolean completed) {}
+  public record Run(JobRun run, String member, String error, String result, boolean completed) {
+    /** {@return a description that hides the values which could be passwords, as events do} */
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
 }

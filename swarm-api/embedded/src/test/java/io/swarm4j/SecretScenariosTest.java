@@ -88,7 +88,8 @@ class SecretScenariosTest {
 
     assertThat(sim.host(running("mysql_mysql"))).isEqualTo("m1");
     assertThat(env("mysql_mysql")).containsEntry("MYSQL_ROOT_PASSWORD", "root");
-    assertThat(sim.services().get("mysql_mysql").toString()).contains("MYSQL_ROOT_PASSWORD=root");
+    assertThat(sim.services().get("mysql_mysql").spec().task().container().env())
+        .containsEntry("MYSQL_ROOT_PASSWORD", "root");
   }
 
   @Test

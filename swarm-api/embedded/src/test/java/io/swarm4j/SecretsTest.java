@@ -159,7 +159,7 @@ class SecretsTest {
                             "MYSQL_ROOT_PASSWORD_FILE", "/run/secrets/root_pass"))
                     .withSecrets(List.of(SecretReference.of("root_pass")))));
 
-    String inspected = swarm.services().get("mysql").toString();
+    String inspected = swarm.services().get("mysql").spec().task().container().env().toString();
 
     assertThat(inspected).contains("MYSQL_ROOT_PASSWORD=root").doesNotContain("hidden-in-file");
     assertThat(inside("mysql", "cat", inside("mysql", "env", "MYSQL_ROOT_PASSWORD_FILE")))

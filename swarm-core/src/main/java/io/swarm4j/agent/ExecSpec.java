@@ -3,6 +3,7 @@ package io.swarm4j.agent;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
+import io.swarm4j.model.internal.RecordText;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -85,5 +86,11 @@ public record ExecSpec(
   /** Returns an empty builder. By default, the command has no input and no terminal. */
   public static ExecSpecBuilder builder() {
     return ExecSpecBuilder.builder();
+  }
+
+  /** {@return a description that hides the values which could be passwords, as events do} */
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

@@ -2,6 +2,7 @@ package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.swarm4j.model.internal.FailoverTiming;
+import io.swarm4j.model.internal.RecordText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -221,5 +222,11 @@ public record ClusterSpec(
    */
   public int effectiveDataPathPort() {
     return dataPathPort == 0 ? DEFAULT_DATA_PATH_PORT : dataPathPort;
+  }
+
+  /** {@return a description that hides the values which could be passwords, as events do} */
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

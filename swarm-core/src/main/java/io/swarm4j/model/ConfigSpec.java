@@ -1,5 +1,6 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.RecordText;
 import java.util.Map;
 
 /**
@@ -58,5 +59,11 @@ public record ConfigSpec(String name, Map<String, String> labels, Payload data, 
    */
   public ConfigSpec withLabels(Map<String, String> newLabels) {
     return new ConfigSpec(name, newLabels, data, templated);
+  }
+
+  /** {@return a description that hides the values which could be passwords, as events do} */
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

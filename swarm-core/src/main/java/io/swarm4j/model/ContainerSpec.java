@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.model.internal.RecordText;
 import io.swarm4j.model.internal.StoredText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -396,5 +397,17 @@ public record ContainerSpec(
       search = Copies.list(search);
       options = Copies.list(options);
     }
+
+    /** {@return a description that hides the values which could be passwords, as events do} */
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
+
+  /** {@return a description that hides the values which could be passwords, as events do} */
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.model.internal.RecordText;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -127,10 +128,16 @@ public record EngineOptions(
           .orThrow();
     }
 
-    /** Returns a description without the arguments and variables, which can hold secrets. */
+    /** {@return a description that hides the values which could be passwords, as events do} */
     @Override
     public String toString() {
-      return "Hook[" + command.getFirst() + "]";
+      return RecordText.of(this);
     }
+  }
+
+  /** {@return a description that hides the values which could be passwords, as events do} */
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

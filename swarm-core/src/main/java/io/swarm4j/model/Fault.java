@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.Printable;
 
 /**
  * One validation error in a request. An {@link InvalidSpecException} carries a list of faults.
@@ -63,6 +64,10 @@ public record Fault(Code code, String path, String value, String accepted) {
   /** Returns a message that names the field, the rejected value and the accepted values. */
   @Override
   public String toString() {
+    return Printable.line(sentence());
+  }
+
+  private String sentence() {
     return switch (code) {
       case INVALID -> text("is invalid");
       case MISSING -> path + " is missing (expected: " + accepted + ")";

@@ -1,5 +1,6 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.Printable;
 import io.swarm4j.model.internal.RecordText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,6 @@ public record FieldChange(String path, @Nullable String before, @Nullable String
 
   @Override
   public String toString() {
-    return path + ": " + before + " -> " + after;
+    return Printable.line(path + ": " + before + " -> " + after);
   }
 }

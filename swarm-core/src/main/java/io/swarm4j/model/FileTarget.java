@@ -1,5 +1,6 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.RecordText;
 import java.util.Arrays;
 import java.util.Set;
 
@@ -84,5 +85,11 @@ public record FileTarget(String name, String uid, String gid, int mode) {
    */
   public static String absolute(String folder, String path) {
     return (path.startsWith("/") ? path : folder + path).replaceAll("/{2,}", "/");
+  }
+
+  /** {@return a description that hides the values which could be passwords, as events do} */
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

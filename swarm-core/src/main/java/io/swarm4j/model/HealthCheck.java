@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.model.internal.RecordText;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -168,6 +169,12 @@ public record HealthCheck(
             .that(!command.isEmpty(), Fault.Code.MISSING, "command", command, "a command")
             .orThrow();
       }
+
+      /** {@return a description that hides the values which could be passwords, as events do} */
+      @Override
+      public String toString() {
+        return RecordText.of(this);
+      }
     }
 
     /**
@@ -188,6 +195,12 @@ public record HealthCheck(
             .that(
                 line != null && !line.isBlank(), Fault.Code.MISSING, "line", line, "a command line")
             .orThrow();
+      }
+
+      /** {@return a description that hides the values which could be passwords, as events do} */
+      @Override
+      public String toString() {
+        return RecordText.of(this);
       }
     }
 
@@ -212,6 +225,12 @@ public record HealthCheck(
             .that(port >= 1 && port <= 65535, "port", port, "1 to 65535")
             .that(path != null && path.startsWith("/"), "path", path, "a path that starts with /")
             .orThrow();
+      }
+
+      /** {@return a description that hides the values which could be passwords, as events do} */
+      @Override
+      public String toString() {
+        return RecordText.of(this);
       }
     }
 
@@ -257,6 +276,12 @@ public record HealthCheck(
                 name,
                 "the name under which the health check callback is registered")
             .orThrow();
+      }
+
+      /** {@return a description that hides the values which could be passwords, as events do} */
+      @Override
+      public String toString() {
+        return RecordText.of(this);
       }
     }
   }

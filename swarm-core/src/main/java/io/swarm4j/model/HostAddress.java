@@ -1,5 +1,7 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.RecordText;
+
 /**
  * An extra entry for a task's hosts file, which maps a host name to an address without DNS.
  *
@@ -22,5 +24,11 @@ public record HostAddress(String name, String address) {
         .that(!name.isBlank(), Fault.Code.MISSING, "name", name, "the name of a host")
         .that(!address.isBlank(), Fault.Code.MISSING, "address", address, "an address")
         .orThrow();
+  }
+
+  /** {@return a description that hides the values which could be passwords, as events do} */
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

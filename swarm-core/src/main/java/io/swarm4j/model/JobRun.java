@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.model.internal.RecordText;
 import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -91,5 +92,11 @@ public record JobRun(
    */
   public JobRun ended(State how, Instant at, String why) {
     return with(run -> run.state(how).endedAt(at).message(why).reachesLaterNodes(true));
+  }
+
+  /** {@return a description that hides the values which could be passwords, as events do} */
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

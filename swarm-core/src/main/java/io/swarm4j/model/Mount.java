@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.model.internal.RecordText;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -151,5 +152,11 @@ public record Mount(
    */
   public static Mount volume(String name, String target) {
     return MountBuilder.builder().type(MountType.VOLUME).source(name).target(target).build();
+  }
+
+  /** {@return a description that hides the values which could be passwords, as events do} */
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

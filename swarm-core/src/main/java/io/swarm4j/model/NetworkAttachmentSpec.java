@@ -1,5 +1,6 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.RecordText;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -62,5 +63,11 @@ public record NetworkAttachmentSpec(
    */
   public static NetworkAttachmentSpec of(String network) {
     return new NetworkAttachmentSpec(network, List.of(), null);
+  }
+
+  /** {@return a description that hides the values which could be passwords, as events do} */
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

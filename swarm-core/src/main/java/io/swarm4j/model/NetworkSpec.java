@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.model.internal.RecordText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -181,6 +182,12 @@ public record NetworkSpec(
       pools = Copies.list(pools);
       ipamOptions = Copies.map(ipamOptions);
     }
+
+    /** {@return a description that hides the values which could be passwords, as events do} */
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
   }
 
   /**
@@ -249,5 +256,17 @@ public record NetworkSpec(
     public static IpPool of(String subnet) {
       return new IpPool(Subnet.parse(subnet), null, null, Map.of());
     }
+
+    /** {@return a description that hides the values which could be passwords, as events do} */
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
+
+  /** {@return a description that hides the values which could be passwords, as events do} */
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

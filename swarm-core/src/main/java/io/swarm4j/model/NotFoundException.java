@@ -1,5 +1,7 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.Printable;
+
 /** Thrown when the swarm has no object with the requested id or name. */
 public class NotFoundException extends SwarmException {
   private static final long serialVersionUID = 1L;
@@ -10,7 +12,7 @@ public class NotFoundException extends SwarmException {
    * @param message the detail message
    */
   public NotFoundException(String message) {
-    super(message);
+    super(Printable.line(message));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.RecordText;
 import java.util.List;
 
 /**
@@ -55,5 +56,11 @@ public record Privileges(
     capabilitiesDrop = Copies.list(capabilitiesDrop);
     devices = Copies.list(devices);
     securityOptions = Copies.list(securityOptions);
+  }
+
+  /** {@return a description that hides the values which could be passwords, as events do} */
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

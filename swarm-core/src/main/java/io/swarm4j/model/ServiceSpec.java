@@ -3,6 +3,7 @@ package io.swarm4j.model;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.model.internal.RecordText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -796,5 +797,11 @@ public record ServiceSpec(
 
   private ServiceSpec withContainer(ContainerSpec container) {
     return withTask(task.withContainer(container));
+  }
+
+  /** {@return a description that hides the values which could be passwords, as events do} */
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.Printable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,8 @@ public class SwarmException extends RuntimeException {
   }
 
   private static @Nullable String withoutCredentials(@Nullable String message) {
-    return message == null ? null : Disclosure.withoutCredentials(message);
+    return message == null
+        ? null
+        : Printable.withLineBreaks(Disclosure.withoutCredentials(message));
   }
 }

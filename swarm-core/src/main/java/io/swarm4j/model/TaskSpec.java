@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.model.internal.RecordText;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +96,12 @@ public record TaskSpec(
      */
     public LogDriver {
       options = Copies.map(options);
+    }
+
+    /** {@return a description that hides the values which could be passwords, as events do} */
+    @Override
+    public String toString() {
+      return RecordText.of(this);
     }
   }
 }

@@ -108,7 +108,7 @@ final class FaultNames {
       }
     });
     if (!faults.isEmpty()) {
-      throw new NotFoundException(String.join("\n", faults));
+      throw new NotFoundException(String.join(". Also, ", faults));
     }
   }
 }

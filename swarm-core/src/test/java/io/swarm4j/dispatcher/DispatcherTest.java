@@ -268,9 +268,9 @@ class DispatcherTest {
 
   @Test
   void payloadsDoNotShowInMessages() {
-    assertThat(new TaskFile(TaskFile.Kind.SECRET, FileTarget.of("f"), Payload.of("hidden")))
+    assertThat(new TaskFile(TaskFile.Kind.SECRET, FileTarget.of("f"), Payload.of("hunter2")))
         .asString()
-        .doesNotContain("hidden");
+        .doesNotContain("hunter2");
   }
 
   /** A gate that opens when the test says so. */

@@ -1,5 +1,6 @@
 package io.swarm4j.internal;
 
+import io.swarm4j.model.internal.Printable;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -32,7 +33,7 @@ public final class RequestWarnings {
   public static void log(Logger log, String warning) {
     RequestWarnings current = CURRENT.get();
     if (current == null || current.logged.add(warning)) {
-      log.warn("{}", warning);
+      log.warn("{}", Printable.line(warning));
     }
   }
 }

@@ -58,7 +58,7 @@ class FaultNamesTest {
         .now(InjectedFault.crash("shop_db.2", 1));
 
     assertThat(sim.cluster().running()).doesNotContain("w1");
-    assertThat(assertThrows(NotFoundException.class, sim::close).getMessage().lines())
+    assertThat(assertThrows(NotFoundException.class, sim::close).getMessage().split("Also, ", -1))
         .satisfiesExactly(
             line -> assertThat(line).contains("'m7'"),
                 line -> assertThat(line).contains("'w9'", "w1]"),

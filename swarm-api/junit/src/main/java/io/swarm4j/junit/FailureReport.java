@@ -4,6 +4,7 @@ import io.swarm4j.Faults;
 import io.swarm4j.HistoryEntry;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.internal.Printable;
 import io.swarm4j.store.View;
 import io.swarm4j.stream.LogEntry;
 import java.io.IOException;
@@ -110,7 +111,9 @@ final class FailureReport {
   }
 
   private List<String> format(Stream<Line> lines) {
-    return lines.map(line -> time(line.at()) + "  " + line.text()).toList();
+    return lines
+        .map(line -> time(line.at()) + "  " + Printable.line(line.text().replace("\t", "    ")))
+        .toList();
   }
 
   private String time(Instant at) {

@@ -63,6 +63,13 @@ public final class Disclosure {
           "JobSchedule.zone",
           "JobPolicy.required",
           "JobRun.message",
+          "FieldChange.path",
+          "ServicePlan.remark",
+          "Run.member",
+          "Run.error",
+          "ExecSpec.actor",
+          "Access.actor",
+          "Access.taskName",
           // The following types may be shown, because explanations of scheduling decisions quote
           // them.
           "Constraint",

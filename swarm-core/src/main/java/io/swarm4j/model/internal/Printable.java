@@ -3,6 +3,7 @@ package io.swarm4j.model.internal;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Escapes text from tasks and users before it is printed, so that a terminal does not interpret the
@@ -20,6 +21,16 @@ public final class Printable {
    */
   public static String line(String text) {
     return escaped(text, false);
+  }
+
+  /**
+   * Escapes all control characters except for tabs and line feeds, with which the swarm arranges a
+   * message.
+   */
+  public static String withLineBreaks(String text) {
+    return Stream.of(LINE_END.split(text, -1))
+        .map(each -> escaped(each, true))
+        .collect(Collectors.joining("\n"));
   }
 
   private static String escaped(String text, boolean keepTabs) {
@@ -51,6 +62,9 @@ public final class Printable {
    * changes the text direction.
    */
   private static boolean isControlOrFormat(int each) {
-    return Character.isISOControl(each) || Character.getType(each) == Character.FORMAT;
+    return Character.isISOControl(each)
+        || Character.getType(each) == Character.FORMAT
+        || Character.getType(each) == Character.LINE_SEPARATOR
+        || Character.getType(each) == Character.PARAGRAPH_SEPARATOR;
   }
 }

@@ -45,7 +45,8 @@ public final class RecordText {
 
   /** Formats a record like its default {@code toString}, but hides sensitive values. */
   public static String of(Record value) {
-    return SHOWN.components(value);
+
+    return Printable.line(SHOWN.components(value));
   }
 
   /**
