@@ -93,7 +93,7 @@ class FaultWarningsTest {
       open.getOutputStream().write(1);
       assertThat(open.getInputStream().read()).isEqualTo(1);
 
-      try (var _ = faults.isolation("db");
+      try (var isolation = faults.isolation("db");
           Socket slot = swarm.services().connect("s_db.1", PORT)) {
         assertNoEcho(open);
         slot.getOutputStream().write(2);
