@@ -196,4 +196,26 @@ class QueuedWorkersTest {
       assertThat(log).doesNotContain("has failed", "was stopped");
     }
   }
+
+  @Test
+  void theLoggedFailureOfARunHasItsStackTraceButNotItsParameters() {
+    Workers.Function parse =
+        call -> {
+          throw new IOException(
+              "no order", new NumberFormatException(call.task().env("card").orElseThrow()));
+        };
+    Workers workers = Workers.builder().job("pay", List.of("card"), parse).build();
+    try (Swarm swarm = Swarm.builder().network(false).declare(workers).start()) {
+      assertThatThrownBy(
+              () -> swarm.jobs().call("pay", Map.of("card", "kq83hf72zp19\nINFO paid"), LIMIT))
+          .isInstanceOf(ConflictException.class);
+
+      assertThat(log)
+          .contains(
+              "java.io.IOException: no order",
+              "NumberFormatException: (hidden",
+              "QueuedWorkersTest")
+          .doesNotContain("kq83hf72zp19", "\nINFO paid");
+    }
+  }
 }

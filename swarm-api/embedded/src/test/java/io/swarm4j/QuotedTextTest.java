@@ -142,6 +142,11 @@ class QuotedTextTest {
                       .create(ServiceSpec.of("a", "app").withLabel("swarm4j." + FORGING, "")),
               () -> swarm.services().get(FORGING),
               () -> swarm.nodes().get(FORGING),
+              () ->
+                  swarm
+                      .stacks()
+                      .deployText(
+                          "services: {web: {\"a\\e[2J\\nINFO\": 1}}", ComposeOptions.of("shop")),
               () -> swarm.stacks().remove(FORGING),
               () -> swarm.networks().create(NetworkSpec.overlay(FORGING)),
               () -> swarm.scopes().create(FORGING, ScopeQuota.NONE))

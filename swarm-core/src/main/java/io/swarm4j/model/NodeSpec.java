@@ -2,6 +2,7 @@ package io.swarm4j.model;
 
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.internal.RecordText;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -72,5 +73,11 @@ public record NodeSpec(
    */
   public NodeSpec withLabels(Map<String, String> newLabels) {
     return new NodeSpec(name, newLabels, role, availability);
+  }
+
+  /** {@return a description in which control characters are escaped} */
+  @Override
+  public String toString() {
+    return RecordText.of(this);
   }
 }

@@ -1,6 +1,7 @@
 package io.swarm4j.compose;
 
 import io.swarm4j.model.Fault;
+import io.swarm4j.model.internal.Printable;
 
 /**
  * An error in a compose file, with its position.
@@ -21,6 +22,6 @@ public record ComposeFault(Mark mark, Fault.Code code, String path, String value
 
   @Override
   public String toString() {
-    return mark + ": " + (path.isEmpty() ? "" : path + ": ") + message;
+    return Printable.line(mark + ": " + (path.isEmpty() ? "" : path + ": ") + message);
   }
 }

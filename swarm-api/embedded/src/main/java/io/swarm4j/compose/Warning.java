@@ -1,5 +1,7 @@
 package io.swarm4j.compose;
 
+import io.swarm4j.model.internal.Printable;
+
 /**
  * A warning about a part of a compose file that is accepted but may not do what its author
  * intended.
@@ -13,6 +15,6 @@ public record Warning(Mark mark, String path, String message) {
 
   @Override
   public String toString() {
-    return mark + ": " + (path.isEmpty() ? "" : path + ": ") + message;
+    return Printable.line(mark + ": " + (path.isEmpty() ? "" : path + ": ") + message);
   }
 }

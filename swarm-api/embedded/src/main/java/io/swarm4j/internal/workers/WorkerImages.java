@@ -130,9 +130,12 @@ public final class WorkerImages {
     /** Logs a failure, except for that of a stopped singleton or shard, which often ends in one. */
     private static void log(JvmTask task, Throwable failure) {
       if (!mustEnd(task)) {
-        LOG.error("worker {} has failed", task.name(), failure);
+        LOG.error("worker {} has failed", task.name(), LoggedFailure.of(failure, task.env()));
       } else if (task.env(JobVariables.RUN).isPresent()) {
-        LOG.warn("worker {} was stopped before it had finished its run", task.name(), failure);
+        LOG.warn(
+            "worker {} was stopped before it had finished its run",
+            task.name(),
+            LoggedFailure.of(failure, task.env()));
       }
     }
   }
