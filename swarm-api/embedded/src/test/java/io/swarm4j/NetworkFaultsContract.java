@@ -335,8 +335,8 @@ public abstract class NetworkFaultsContract {
       assertThat(faults.warnings())
           .anyMatch(text -> text.contains("@application and client has affected no connection"));
     } else {
-      assertThatThrownBy(unpublished::partition)
-          .hasMessageContaining("publish a port of the other side");
+      assertThatThrownBy(() -> unpublished.partition().close())
+          .hasMessageContaining("the other side has no published port");
     }
     assertThatThrownBy(() -> faults.kill(Faults.APPLICATION))
         .hasMessageContaining("only network faults");

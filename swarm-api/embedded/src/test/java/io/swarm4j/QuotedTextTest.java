@@ -1,6 +1,7 @@
 package io.swarm4j;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.swarm4j.agent.ExecSpec;
@@ -159,6 +160,17 @@ class QuotedTextTest {
           .forEach(entry -> texts.add(entry.toString()));
 
       assertThat(texts).allSatisfy(text -> assertThat(text).doesNotContain("\u001b", "\nINFO"));
+    }
+  }
+
+  @Test
+  void aRecordRefusesATextThatItWouldChange() {
+    try (SimulatedSwarm sim = SimulatedSwarm.builder().start()) {
+      Records<String> notes = sim.swarm().records("note", Records.Codec.TEXT);
+
+      assertThatThrownBy(() -> notes.put("cut", "😀".substring(0, 1)))
+          .hasMessageContaining("unpaired surrogate");
+      notes.put("whole", "😀");
     }
   }
 }

@@ -42,7 +42,7 @@ class RestartedQueueTest {
     attempts.release();
     boolean givesUp = Integer.parseInt(id) % 3 == 0 && !call.isHeld();
     ledger.ended(id, !givesUp);
-    return Integer.parseInt(id) % 10 == 0 ? "x".repeat(20_000) : "";
+    return Integer.parseInt(id) % 10 == 0 ? "x".repeat(16_000) : "";
   }
 
   private Swarm open() {

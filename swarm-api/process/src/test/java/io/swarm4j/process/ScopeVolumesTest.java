@@ -2,6 +2,7 @@ package io.swarm4j.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.Admission;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.ScopeQuota;
@@ -58,6 +59,7 @@ class ScopeVolumesTest {
   void eachLifeOfAScopeHasVolumesOfItsOwn() throws IOException {
     try (Swarm swarm =
         Swarm.builder()
+            .admission(Admission.unrestricted())
             .workers(0)
             .network(false)
             .runtime(

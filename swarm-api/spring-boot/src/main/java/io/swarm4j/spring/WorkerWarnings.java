@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanInitializationException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.CommandLineRunner;
@@ -22,22 +23,33 @@ final class WorkerWarnings {
 
   private WorkerWarnings() {}
 
-  /** Warns of a method that looks like a worker, but has another library's {@code @Singleton}. */
+  /**
+   * Reports a method that looks like a worker, but has another library's {@code @Singleton}.
+   *
+   * @throws BeanInitializationException if the method takes a lease, and so is certainly meant as a
+   *     worker
+   */
   static void checkImport(String bean, Method method) {
-    if (method.getReturnType() != void.class
-        && Stream.of(method.getParameterTypes()).noneMatch(Lease.class::isAssignableFrom)) {
+    boolean takesLease =
+        Stream.of(method.getParameterTypes()).anyMatch(Lease.class::isAssignableFrom);
+    if (method.getReturnType() != void.class && !takesLease) {
       return;
     }
     for (var annotation : method.getAnnotations()) {
       Class<?> type = annotation.annotationType();
       if (type.getSimpleName().equals("Singleton") && WorkerMethod.annotations(method).isEmpty()) {
-        LOG.warn(
-            "{}.{} of bean '{}' never runs, because its annotation is {}; import {} instead",
-            method.getDeclaringClass().getSimpleName(),
-            method.getName(),
-            bean,
-            type.getName(),
-            Singleton.class.getName());
+        String text =
+            "%s.%s of bean '%s' never runs, because its annotation is %s; import %s instead"
+                .formatted(
+                    method.getDeclaringClass().getSimpleName(),
+                    method.getName(),
+                    bean,
+                    type.getName(),
+                    Singleton.class.getName());
+        if (takesLease) {
+          throw new BeanInitializationException(text);
+        }
+        LOG.warn("{}", text);
       }
     }
   }

@@ -100,7 +100,7 @@ class WorkerSettingsTest {
     final ExecutorService pool = Executors.newFixedThreadPool(8, work -> new Thread(work, "mail"));
 
     @Inject.Singleton
-    void relay(Lease lease) {}
+    void relay() {}
 
     @Singleton
     void migrate() {
@@ -140,6 +140,17 @@ class WorkerSettingsTest {
   static class Zoneless {
     @Cron("0 30 2 * * *")
     void nightly() {}
+  }
+
+  static class WrongImport {
+    @Inject.Singleton
+    void relay(Lease lease) {}
+  }
+
+  @Test
+  void aMethodWithALeaseAndAForeignAnnotationIsRefused() {
+    assertThatThrownBy(() -> start(WrongImport.class))
+        .hasStackTraceContaining("import io.swarm4j.spring.Singleton");
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.swarm4j.model.Payload;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.internal.StoredText;
 import io.swarm4j.store.State;
 import io.swarm4j.write.internal.Premise;
 import java.util.Comparator;
@@ -76,7 +77,14 @@ public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements R
   }
 
   StoredRecord encode(String name, T value) {
-    Check.of("Record").present(value, "value").orThrow();
+    Check.of("Record")
+        .present(value, "value")
+        .that(
+            !(value instanceof String text && StoredText.changes(text)),
+            "value",
+            "an unpaired surrogate in " + kind + " " + name,
+            "whole characters; do not cut a text within an emoji")
+        .orThrow();
     byte[] bytes;
     try {
       bytes = Objects.requireNonNull(codec.encode(value));
