@@ -191,16 +191,19 @@ class KeptFilesTest {
 
   @Test
   void aMountedScriptRunsWithItsNamesReplacedWhereverTheProjectIs() throws IOException {
-    Files.writeString(project.resolve("bound/my script.sh"), "echo peer:80; cat /bound/text");
+    Files.writeString(
+        project.resolve("bound/my script.sh"),
+        "(echo peer:80; cat /bound/text) > part; mv part seen; exec sleep 600");
     Files.writeString(project.resolve("bound/text"), "read");
     up(
         """
         services:
           peer: {image: idle, restart: always}
-          db: {image: idle, restart: always, volumes: ["./bound/my script.sh:/run.sh", "./bound:/bound"]}
+          db: {image: idle, entrypoint: [sh, /run.sh], restart: always, volumes: ["./bound/my script.sh:/run.sh", "./bound:/bound"]}
         """);
 
-    assertThat(shell("sh /run.sh")).matches("127[.\\d]+:80\nread");
+    assertThat(shell("until [ -e seen ]; do sleep 0.05; done; cat seen"))
+        .matches("127[.\\d]+:80\nread");
   }
 
   private Swarm.Builder builder() {
@@ -230,9 +233,9 @@ class KeptFilesTest {
 
   private String starts() {
     return shell(
-        "until grep -qs $SWARM_TASK_ID /bound/starts; do sleep 0.05; done;"
-            + " for p in work:. tmp:$TMPDIR root:$SWARM_ROOT_DIR data:/data anonymous:/anonymous"
-            + " named:/named tmpfs:/memory bind:/bound;"
+        "R=$SWARM_ROOT_DIR; until grep -qs $SWARM_TASK_ID \"$R/bound/starts\"; do sleep 0.05; done;"
+            + " for p in work:. tmp:$TMPDIR root:$R data:$R/data anonymous:$R/anonymous"
+            + " named:$R/named tmpfs:$R/memory bind:$R/bound;"
             + " do printf '%s %s ' ${p%%:*} $(grep -c . ${p#*:}/starts); done");
   }
 
