@@ -241,13 +241,13 @@ final class Rules {
             onlyCall("TaskWrites|AssignmentRouter|Leases", Task.class, "withDesiredState"))
         .and(
             onlyCall(
-                "NewTasks|SchedulingTurns|NetworkStateProjection|VolumeFilesApi",
+                "NewTasks|SchedulingTurns|NetworkStateProjection|ServiceAccesses",
                 Task.class,
                 "<init>"))
         .and(onlyCall("GuestTasks|TaskAllocations", TaskBuilder.class, "build"))
         .and(
             onlyCall(
-                "Leases|Orphans|TaskWrites|NewTasks|TaskAllocations|SchedulingTurns|GuestTasks|IdealNodes|NetworkStateProjection|PreviousRun|VolumeFilesApi",
+                "Leases|Orphans|TaskWrites|NewTasks|TaskAllocations|SchedulingTurns|GuestTasks|IdealNodes|NetworkStateProjection|PortHolds|PreviousRun|ServiceAccesses",
                 TaskStatus.class,
                 "<init>|of|withState|advance"))
         .and(onlyCall("NodesApi", Orphans.class, "orphanAll"))
@@ -309,7 +309,7 @@ final class Rules {
                 "whole"))
         .and(
             onlyCall(
-                "LastSlots|ServerClaims|StorageClaims|TaskGrants|VolumeCopies|VolumeMarks|VolumeProbes|VolumeTransfers",
+                "LastSlots|RunBacklog|ServerClaims|StorageClaims|TaskGrants|VolumeCopies|VolumeMarks|VolumeProbes|VolumeTransfers",
                 RecordKind.class,
                 "fromAnyScope"))
         .because("a new caller needs a review, and a row in ScopeWalkTest");

@@ -131,7 +131,7 @@ services:
       x-job:
         schedule: "30 2 * * *"
         time_zone: Europe/Berlin
-        missed_runs: run-once
+        missed_runs: run-all
         concurrency: forbid
         on_request: false
         deadline: 1h

@@ -15,11 +15,12 @@ import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Errors;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Check;
+import io.swarm4j.time.Chance;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -38,7 +39,10 @@ import java.util.concurrent.CompletionStage;
  * @since 0.13.0
  */
 public final class LivePage implements AutoCloseable {
-  private final String token = UUID.randomUUID().toString().replace("-", "");
+  private static final Chance CHANCE = Chance.secure();
+
+  private final String token =
+      HexFormat.of().toHexDigits(CHANCE.nextLong()) + HexFormat.of().toHexDigits(CHANCE.nextLong());
   private final Dashboard dashboard;
   private final HttpServer server;
 

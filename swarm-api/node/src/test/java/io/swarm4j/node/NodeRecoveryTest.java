@@ -237,7 +237,7 @@ class NodeRecoveryTest {
   }
 
   @Test
-  void aBackupBringsBackServicesSecretsAndTokens() throws Exception {
+  void aBackupBringsBackServicesAndSecretsButNotItsTokens() throws Exception {
     SwarmNode first = nodes.manager();
     first.swarm().services().create(TestNodes.idle("web", 2));
     first
@@ -256,7 +256,7 @@ class NodeRecoveryTest {
         .isInstanceOf(CorruptDataException.class);
     SwarmNode restored = nodes.own(nodes.builder("n1").restore(file, key));
 
-    assertThat(restored.joinToken(NodeRole.WORKER)).isEqualTo(token);
+    assertThat(restored.joinToken(NodeRole.WORKER)).isNotEqualTo(token);
     assertThat(restored.swarm().secrets().list()).hasSize(1);
     assertThat(restored.swarm().services().await("web", TestNodes.LIMIT))
         .isInstanceOf(Convergence.Converged.class);

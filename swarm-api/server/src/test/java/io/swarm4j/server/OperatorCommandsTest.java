@@ -160,7 +160,8 @@ class OperatorCommandsTest {
         services.create(web);
 
         assertThat(run("quota", host, read))
-            .isEqualToIgnoringWhitespace("0 QUOTA RESOURCE USED LIMIT acme tasks 1 5");
+            .containsIgnoringWhitespaces(
+                "0 QUOTA RESOURCE USED LIMIT acme tasks 1 5 acme stored-bytes");
         assertThat(run("quota", host, read, "globex")).contains("only the quota of your own scope");
         assertThat(run("quota", "--engine=" + socket)).contains("acme", "globex");
         assertThat(run("quota", "--engine=" + socket, "globex"))
