@@ -319,7 +319,7 @@ class ComposeUpTest {
     Path file =
         shop.write(
             "services: {web: {build: web, image: 'localhost/tenant:1', volumes: ['./new:/new']}}");
-    Swarm swarm = shop.start();
+    Swarm swarm = shop.start(builder -> builder.admission(Admission.unrestricted()));
     Stacks stacks = swarm.scopes().create("team", ScopeQuota.NONE).stacks();
 
     assertThatThrownBy(() -> stacks.deploy(file, OPTIONS)).hasMessageContaining("path");

@@ -21,6 +21,7 @@ import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.DockerHosts.Host;
 import io.swarm4j.testing.Feature;
+import io.swarm4j.testing.Polling;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -201,8 +202,18 @@ class KernelPortsTest extends OnKernelPlane {
 
   @Test
   void portOpensOnlyOnItsNamedInterfaceAndAMissingInterfaceIsReported() {
+    // A task starts only once a node has opened all its ports.
+    Host first = HOSTS.host(0);
+    String addInterface =
+        "ip link add nowhere7 type bridge; ip addr add 10.98.7.1/24 dev nowhere7; ip link set nowhere7 up";
+    first.shell(addInterface);
     runPartly(
         web("bound").withEndpoint(EndpointSpec.publish(on("eth0", 5004), on("nowhere7", 5014))));
+    first.shell(AWAIT.formatted("curl -sS -m 5 http://10.98.7.1:5014/"));
+    first.shell("ip link delete nowhere7");
+    Polling.until(
+        "all nodes lack the interface",
+        () -> swarm.services().health("bound").ports().size() == NAMES.size());
 
     for (Host host : HOSTS.all()) {
       assertThat(get(host, 5004)).isEqualTo("bound-1");
@@ -220,10 +231,7 @@ class KernelPortsTest extends OnKernelPlane {
                 .toArray(String[]::new));
     isNotReached("bound");
 
-    Host first = HOSTS.host(0);
-    first.shell(
-        "ip link add nowhere7 type bridge; ip addr add 10.98.7.1/24 dev nowhere7;"
-            + " ip link set nowhere7 up");
+    first.shell(addInterface);
     assertThat(first.shell(AWAIT.formatted("curl -sS -m 5 http://10.98.7.1:5014/")))
         .isEqualTo("bound-1");
     assertThat(swarm.services().health("bound").ports()).hasSize(2);

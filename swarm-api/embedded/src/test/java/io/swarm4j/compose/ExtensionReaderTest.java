@@ -86,7 +86,7 @@ class ExtensionReaderTest {
             JobPolicy.builder()
                 .schedule(
                     new JobSchedule(
-                        "30 2 * * *", "Europe/Berlin", MissedRuns.RUN_ALL, Concurrency.REPLACE))
+                        "30 2 * * *", "Europe/Berlin", MissedRuns.RUN_ONCE, Concurrency.REPLACE))
                 .deadline(Duration.ofHours(1))
                 .keepRuns(5)
                 .build());

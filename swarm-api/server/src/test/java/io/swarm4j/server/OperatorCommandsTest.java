@@ -165,7 +165,8 @@ class OperatorCommandsTest {
         assertThat(run("quota", host, read, "globex")).contains("only the quota of your own scope");
         assertThat(run("quota", "--engine=" + socket)).contains("acme", "globex");
         assertThat(run("quota", "--engine=" + socket, "globex"))
-            .isEqualToIgnoringWhitespace("0 QUOTA RESOURCE USED LIMIT globex tasks 0 5");
+            .isEqualToIgnoringWhitespace(
+                "0 QUOTA RESOURCE USED LIMIT globex tasks 0 5 globex stored-bytes 0 16m");
 
         services.apply(web.withEnv("VERSION", "2"));
         assertThat(run("promote", host, read, "web"))
