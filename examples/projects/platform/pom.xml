@@ -32,6 +32,10 @@
     </dependency>
     <dependency>
       <groupId>io.swarm4j</groupId>
+      <artifactId>swarm-docker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.swarm4j</groupId>
       <artifactId>swarm-jackson</artifactId>
     </dependency>
     <dependency>

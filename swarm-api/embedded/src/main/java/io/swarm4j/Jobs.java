@@ -1,6 +1,7 @@
 package io.swarm4j;
 
 import io.swarm4j.model.JobRun;
+import io.swarm4j.model.ServiceSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -87,6 +88,32 @@ public interface Jobs {
    */
   default String call(String job, Map<String, String> parameters, Duration timeout) {
     throw new UnsupportedOperationException("call");
+  }
+
+  /**
+   * Runs one container of a spec to its end, and returns its exit code and output. The swarm
+   * creates a job for it, whose name is that of the spec with a random suffix, and removes that job
+   * before this method returns.
+   *
+   * <pre>{@code
+   * ServiceSpec console = ServiceSpec.of("console", image).withNetwork("back").withArgs("rake", "db:seed");
+   * String printed = swarm.jobs().runOnce(console, Duration.ofMinutes(5)).outputOrThrow();
+   * }</pre>
+   *
+   * <p>A task that fails is not restarted. If its node is lost, the task is repeated, and the
+   * result is that of the last attempt.
+   *
+   * @param spec the container, networks, mounts and placement of the task. Its mode, restart policy
+   *     and job policy are replaced
+   * @param timeout how long the run may take, including the pull of its image
+   * @return the exit code, which need not be 0, and up to 16 MiB of output
+   * @throws io.swarm4j.model.ConflictException if the task cannot start, exceeds the timeout, or
+   *     prints more than 16 MiB
+   * @throws io.swarm4j.model.UnavailableException if a part of the output is lost
+   * @since 0.13.0
+   */
+  default ExecResult runOnce(ServiceSpec spec, Duration timeout) {
+    throw new UnsupportedOperationException("runOnce");
   }
 
   /**

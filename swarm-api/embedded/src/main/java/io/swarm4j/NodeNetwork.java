@@ -124,6 +124,18 @@ public interface NodeNetwork {
   }
 
   /**
+   * Checks whether the data plane has taken over the tasks that the node's former process has left
+   * running. Until then those tasks may depend on other nodes, so the node does not report that it
+   * is ready.
+   *
+   * @return whether the takeover is complete; the default is true
+   * @since 0.13.0
+   */
+  default boolean hasTakenOver() {
+    return true;
+  }
+
+  /**
    * Prepares the data plane for the end of this process, after which the node's tasks keep running.
    * A node calls this method when it detaches or restarts in place. The method may block for a few
    * seconds, and does nothing by default.

@@ -19,6 +19,7 @@ import io.swarm4j.internal.admission.QuotaReport;
 import io.swarm4j.internal.api.ClusterApi;
 import io.swarm4j.internal.api.ConfigsApi;
 import io.swarm4j.internal.api.DoctorApi;
+import io.swarm4j.internal.api.ImagesApi;
 import io.swarm4j.internal.api.NetworksApi;
 import io.swarm4j.internal.api.NodesApi;
 import io.swarm4j.internal.api.RebalanceApi;
@@ -298,6 +299,15 @@ public final class Swarm implements AutoCloseable {
    */
   public SwarmVolumes volumes() {
     return new VolumesApi(scoped);
+  }
+
+  /**
+   * {@return the operations that build images, and that keep the logins for registries}
+   *
+   * @since 0.13.0
+   */
+  public SwarmImages images() {
+    return new ImagesApi(scoped);
   }
 
   /**

@@ -56,7 +56,7 @@ class ScopeWalkTest {
     decide(Decision.CLOSED, Swarm.class, "nodes rebalance scopes update workers");
     decide(Decision.CLOSED, SwarmVolumes.class, "checkRestore confirmRestore move");
     decide(Decision.PART, Swarm.class, "configs history jobs knownHistory networks secrets");
-    decide(Decision.PART, Swarm.class, "records services stacks tasks volumes");
+    decide(Decision.PART, Swarm.class, "images records services stacks tasks volumes");
     decide(Decision.PART, Services.class, "asGiven");
     confined(Swarm.class, "as await close detach imageResolver knownView name nameServers");
     confined(Swarm.class, "awaitClosed nodeAddresses");
@@ -68,7 +68,8 @@ class ScopeWalkTest {
     confined(Swarm.class, "quotas usage");
     confined(Services.class, "connect usage");
     confined(Tasks.class, "usage");
-    confined(Jobs.class, "await call cancel next result run runs");
+    confined(Jobs.class, "await call cancel next result run runOnce runs");
+    confined(SwarmImages.class, "build login logins logout");
     confined(Jobs.class, "enqueue queues requests");
     confined(Jobs.class, "cancelRequest discardRequest rescheduleRequest retryRequest");
     confined(Stacks.class, "await awaitConverged deploy deployText list logs remove services");

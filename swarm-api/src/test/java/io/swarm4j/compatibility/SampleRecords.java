@@ -49,6 +49,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.store.internal.Epochs;
 import io.swarm4j.store.internal.LanClaims;
 import io.swarm4j.store.internal.QueuedRequest;
+import io.swarm4j.store.internal.ScopeLogins;
 import io.swarm4j.volume.internal.JoinOrder;
 import io.swarm4j.volume.internal.LastSlots;
 import io.swarm4j.volume.internal.PendingDeletions;
@@ -96,6 +97,7 @@ final class SampleRecords {
     samples.writeVolumeRecords();
     samples.writeJobRecords();
     samples.writeReceipts();
+    samples.writeLogins();
     View state = samples.tx.result();
     return Stream.of(state, Epochs.begin(state, NOW))
         .flatMap(view -> StreamSupport.stream(view.objects().spliterator(), false))
@@ -227,6 +229,12 @@ final class SampleRecords {
     tx.put(RequestReceipts.of("acme", 0x3f9a));
     tx.put(StoredRecord.of("acme", RequestReceipts.OF_REQUESTS, "order-1", Payload.of("hash")));
     RequestReceipts.advanceHorizon(tx, 0x0102030405L);
+  }
+
+  private void writeLogins() {
+    tx.put(tx.cluster().withFeatureLevel(13));
+    ScopeLogins.put(tx, "acme", "registry.example.com:5000", "acme", "gehe\"im ä");
+    ScopeLogins.put(tx, "acme", "docker.io", "acme", "token");
   }
 
   private static ServiceSpec withMounts(String name, Mount... mounts) {

@@ -24,6 +24,7 @@ import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.VersionedNames;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.ScopeLogins;
 import io.swarm4j.store.internal.ScopePolicies;
 import io.swarm4j.volume.internal.SingleWriters;
 import java.time.Duration;
@@ -53,6 +54,7 @@ final class AssignmentSource {
     if (!task.isDesiredAlive()) {
       spec = withStopGrace(spec, view.stopGraceOf(task));
     }
+    spec = ScopeLogins.completed(view, task.scope(), spec);
     Scope scope = task.scope().isEmpty() ? null : view.scopeNamed(task.scope());
     return new Assignment(
         task,

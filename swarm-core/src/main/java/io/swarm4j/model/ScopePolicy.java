@@ -3,6 +3,7 @@ package io.swarm4j.model;
 import io.swarm4j.model.MovePolicy.LocalData;
 import io.swarm4j.model.internal.Prefixes;
 import io.swarm4j.model.internal.RecordText;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * @param allowedPrefixes the private addresses that the scope's tasks may reach with the kernel's
  *     data plane. These add to the prefixes of the swarm's policy and of each node. This component
  *     exists since 0.13.0
+ * @param unisolatedBuilds how long a build for the scope may take, or null to inherit the setting.
+ *     The default is zero, which forbids builds. This component exists since 0.13.0
  * @since 0.4.0
  */
 public record ScopePolicy(
@@ -46,10 +49,12 @@ public record ScopePolicy(
     @Nullable LocalData localData,
     @Nullable Boolean awaitsRemovedNodes,
     @Nullable Boolean checksImages,
-    @SinceLevel(13) List<Subnet> allowedPrefixes) {
+    @SinceLevel(13) List<Subnet> allowedPrefixes,
+    @SinceLevel(13) @Nullable Duration unisolatedBuilds) {
   /** The empty policy, which inherits all its settings. */
   public static final ScopePolicy NONE =
-      new ScopePolicy(List.of(), List.of(), List.of(), List.of(), null, null, null, List.of());
+      new ScopePolicy(
+          List.of(), List.of(), List.of(), List.of(), null, null, null, List.of(), null);
 
   /**
    * Creates and validates a policy. Null lists are treated as empty.
@@ -67,6 +72,7 @@ public record ScopePolicy(
    * @param checksImages whether the scope's access to images is checked with their registries, or
    *     null to inherit the setting
    * @param allowedPrefixes the private addresses that the scope's tasks may reach
+   * @param unisolatedBuilds how long a build for the scope may take, or null to inherit the setting
    * @throws InvalidSpecException if a port range, image pattern or constraint key is invalid
    * @since 0.5.0
    */
@@ -76,7 +82,7 @@ public record ScopePolicy(
     nodes = Copies.list(nodes);
     constraints = Copies.list(constraints);
     allowedPrefixes = Copies.list(allowedPrefixes);
-    Check check = Check.of("ScopePolicy");
+    Check check = Check.of("ScopePolicy").duration(unisolatedBuilds, "unisolatedBuilds");
     for (String range : ports) {
       check.that(isRange(range), "ports", range, "a port, or a range such as 8000-8999");
     }
@@ -139,7 +145,8 @@ public record ScopePolicy(
         localData,
         awaitsRemovedNodes,
         checksImages,
-        allowedPrefixes);
+        allowedPrefixes,
+        unisolatedBuilds);
   }
 
   /**
@@ -157,7 +164,8 @@ public record ScopePolicy(
         localData,
         awaitsRemovedNodes,
         checksImages,
-        allowedPrefixes);
+        allowedPrefixes,
+        unisolatedBuilds);
   }
 
   /**
@@ -175,7 +183,8 @@ public record ScopePolicy(
         localData,
         awaitsRemovedNodes,
         checksImages,
-        allowedPrefixes);
+        allowedPrefixes,
+        unisolatedBuilds);
   }
 
   /**
@@ -193,7 +202,8 @@ public record ScopePolicy(
         localData,
         awaitsRemovedNodes,
         checksImages,
-        allowedPrefixes);
+        allowedPrefixes,
+        unisolatedBuilds);
   }
 
   /**
@@ -211,7 +221,8 @@ public record ScopePolicy(
         newLocalData,
         awaitsRemovedNodes,
         checksImages,
-        allowedPrefixes);
+        allowedPrefixes,
+        unisolatedBuilds);
   }
 
   /**
@@ -225,7 +236,15 @@ public record ScopePolicy(
    */
   public ScopePolicy withAwaitsRemovedNodes(@Nullable Boolean awaits) {
     return new ScopePolicy(
-        ports, images, nodes, constraints, localData, awaits, checksImages, allowedPrefixes);
+        ports,
+        images,
+        nodes,
+        constraints,
+        localData,
+        awaits,
+        checksImages,
+        allowedPrefixes,
+        unisolatedBuilds);
   }
 
   /**
@@ -238,7 +257,15 @@ public record ScopePolicy(
    */
   public ScopePolicy withChecksImages(@Nullable Boolean checks) {
     return new ScopePolicy(
-        ports, images, nodes, constraints, localData, awaitsRemovedNodes, checks, allowedPrefixes);
+        ports,
+        images,
+        nodes,
+        constraints,
+        localData,
+        awaitsRemovedNodes,
+        checks,
+        allowedPrefixes,
+        unisolatedBuilds);
   }
 
   /**
@@ -257,7 +284,31 @@ public record ScopePolicy(
         localData,
         awaitsRemovedNodes,
         checksImages,
-        Prefixes.parse(prefixes));
+        Prefixes.parse(prefixes),
+        unisolatedBuilds);
+  }
+
+  /**
+   * Returns a copy of this policy that allows builds of images for the scope. Such a build is
+   * <b>not isolated</b>: it shares the network, the images and the build cache of the engine on
+   * which it runs.
+   *
+   * @param limit how long one build with its push may take, zero to forbid builds, or null to
+   *     inherit the setting
+   * @return the modified copy
+   * @since 0.13.0
+   */
+  public ScopePolicy withUnisolatedBuilds(@Nullable Duration limit) {
+    return new ScopePolicy(
+        ports,
+        images,
+        nodes,
+        constraints,
+        localData,
+        awaitsRemovedNodes,
+        checksImages,
+        allowedPrefixes,
+        limit);
   }
 
   /** {@return a description that hides the values which could be passwords, as events do} */

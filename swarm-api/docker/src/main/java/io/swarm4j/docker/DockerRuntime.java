@@ -27,6 +27,7 @@ import io.swarm4j.docker.internal.image.ImageCollector;
 import io.swarm4j.docker.internal.image.ImageDisk;
 import io.swarm4j.docker.internal.image.ImageRecords;
 import io.swarm4j.docker.internal.image.PulledImages;
+import io.swarm4j.docker.internal.image.ScopeBuilder;
 import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.docker.internal.server.Adoption;
 import io.swarm4j.docker.internal.server.ContainerNetworks;
@@ -50,6 +51,7 @@ import io.swarm4j.docker.internal.volume.EngineVolumeStorage;
 import io.swarm4j.docker.internal.volume.EngineVolumes;
 import io.swarm4j.docker.internal.volume.VolumeHelpers;
 import io.swarm4j.internal.Closeables;
+import io.swarm4j.internal.ImageBuilders;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
@@ -834,7 +836,10 @@ public final class DockerRuntime implements Runtime {
         EngineConnection engine, Function<EngineDescription, PulledImages> record) {
       ContainerTools tools = new ContainerTools(time, engine, pull, credentials, record);
       try {
-        return new DockerRuntime(this, tools);
+        DockerRuntime runtime = new DockerRuntime(this, tools);
+        ImageBuilders.offer(
+            new ScopeBuilder(engine, tools.images(), time, () -> !tools.isClosed()));
+        return runtime;
       } catch (RuntimeException failure) {
         tools.close();
         throw failure;

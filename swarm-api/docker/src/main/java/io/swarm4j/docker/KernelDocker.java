@@ -320,6 +320,12 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   }
 
   @Override
+  public boolean hasTakenOver() {
+    KernelRuntime present = runtime;
+    return present == null || present.hasTakenOver();
+  }
+
+  @Override
   public void prepareRestart() {
     begun().handOverNames();
   }
@@ -376,6 +382,12 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
       } catch (RuntimeException unknown) {
         return true;
       }
+    }
+
+    boolean hasTakenOver() {
+      return !foundContainers
+          || (docker.hasRecovered()
+              && !Objects.requireNonNull(docker.managed().server().kernel()).isAdopting());
     }
 
     private synchronized void claimHost(@Nullable NodeId node) {

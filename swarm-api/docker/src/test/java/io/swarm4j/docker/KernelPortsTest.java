@@ -202,25 +202,21 @@ class KernelPortsTest extends OnKernelPlane {
 
   @Test
   void portOpensOnlyOnItsNamedInterfaceAndAMissingInterfaceIsReported() {
-    // A task starts only once a node has opened all its ports.
-    Host first = HOSTS.host(0);
-    String addInterface =
-        "ip link add nowhere7 type bridge; ip addr add 10.98.7.1/24 dev nowhere7; ip link set nowhere7 up";
-    first.shell(addInterface);
-    runPartly(
-        web("bound").withEndpoint(EndpointSpec.publish(on("eth0", 5004), on("nowhere7", 5014))));
-    first.shell(AWAIT.formatted("curl -sS -m 5 http://10.98.7.1:5014/"));
-    first.shell("ip link delete nowhere7");
-    Polling.until(
-        "all nodes lack the interface",
-        () -> swarm.services().health("bound").ports().size() == NAMES.size());
+    swarm
+        .services()
+        .create(
+            web("bound")
+                .withEndpoint(EndpointSpec.publish(on("eth0", 5004), on("nowhere7", 5014))));
 
-    for (Host host : HOSTS.all()) {
-      assertThat(get(host, 5004)).isEqualTo("bound-1");
-      String other = host.subnet().replaceAll("\\d+/.*", "1");
-      assertThatThrownBy(() -> host.shell("curl -sS -m 5 http://" + other + ":5004/"))
-          .hasMessageContaining("onnect");
-    }
+    // The task waits, because no node has opened all its ports.
+    Polling.until(
+        "a waiting task",
+        () ->
+            swarm.services().tasks("bound").stream()
+                .anyMatch(task -> task.status().err().contains("5014 cannot be opened")));
+    Polling.until(
+        "the report of every node",
+        () -> swarm.services().health("bound").ports().size() == NAMES.size());
     assertThat(swarm.services().health("bound").ports())
         .extracting(PortProblem::toString)
         .containsExactlyInAnyOrder(
@@ -229,11 +225,19 @@ class KernelPortsTest extends OnKernelPlane {
                     "service bound is not reachable at nowhere7:5014 of node %s: there is no network interface with that name"
                         ::formatted)
                 .toArray(String[]::new));
-    isNotReached("bound");
 
-    first.shell(addInterface);
+    Host first = HOSTS.host(0);
+    first.shell(
+        "ip link add nowhere7 type bridge; ip addr add 10.98.7.1/24 dev nowhere7; ip link set nowhere7 up");
     assertThat(first.shell(AWAIT.formatted("curl -sS -m 5 http://10.98.7.1:5014/")))
         .isEqualTo("bound-1");
+    for (Host host : HOSTS.all()) {
+      assertThat(get(host, 5004)).isEqualTo("bound-1");
+      String other = host.subnet().replaceAll("\\d+/.*", "1");
+      assertThatThrownBy(() -> host.shell("curl -sS -m 5 http://" + other + ":5004/"))
+          .hasMessageContaining("onnect");
+    }
+    isNotReached("bound");
     assertThat(swarm.services().health("bound").ports()).hasSize(2);
     first.shell("ip link del nowhere7");
     remove("bound");

@@ -18,13 +18,11 @@ import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.DockerHosts.Host;
 import io.swarm4j.testing.Polling;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,55 +37,21 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(300)
 abstract class TenantImagesContract {
   private static final Duration LIMIT = Duration.ofSeconds(90);
-  private static final String REGISTRY = "localhost:5000";
+  private static final String REGISTRY = TestRegistry.ADDRESS;
   private static final String APP = REGISTRY + "/acme/app";
   private static final String PRIVATE = "localhost/operator/billing";
   private static final Payload LOGIN =
       Payload.of("{\"username\": \"me\", \"password\": \"right\"}");
 
   @TempDir Path folder;
-  private Process registry;
+  @AutoClose private TestRegistry registry;
   private int services;
 
   abstract Host host();
 
   @BeforeEach
   void startRegistry() throws IOException {
-    DockerHosts.install("docker-registry", "apache2-utils");
-    Path passwords =
-        Files.writeString(
-            folder.resolve("passwords"),
-            DockerHosts.run(List.of("htpasswd", "-Bbn", "me", "right")));
-    Path config =
-        Files.writeString(
-            folder.resolve("config.yml"),
-            """
-            version: 0.1
-            storage: {filesystem: {rootdirectory: %s}}
-            http: {addr: "127.0.0.1:5000"}
-            auth: {htpasswd: {realm: test, path: %s}}
-            """
-                .formatted(folder.resolve("images"), passwords));
-    registry =
-        new ProcessBuilder(
-                "nsenter",
-                "--net=" + host().network(),
-                "docker-registry",
-                "serve",
-                config.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("registry.log").toFile())
-            .start();
-    host().shell("until curl -s -o /dev/null http://127.0.0.1:5000/v2/; do sleep 0.1; done");
-    Files.writeString(
-        folder.resolve("config.json"),
-        "{\"auths\": {\"" + REGISTRY + "\": {\"auth\": \"bWU6cmlnaHQ=\"}}}");
-  }
-
-  @AfterEach
-  void stopRegistry() throws InterruptedException {
-    registry.destroy();
-    registry.waitFor(20, TimeUnit.SECONDS);
+    registry = new TestRegistry(host(), folder);
   }
 
   /**

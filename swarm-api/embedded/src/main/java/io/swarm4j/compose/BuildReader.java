@@ -119,7 +119,14 @@ record BuildReader(Definitions definitions, Set<String> names) {
     String service = EngineOptions.serviceOf(text);
     try {
       if (service == null) {
-        return text.matches(REMOTE) ? text : at.resolve(text).toString();
+        if (!text.matches(REMOTE)) {
+          return at.resolve(text).toString();
+        } else if (at.reading().options().confinedTo().isPresent()
+            && !text.startsWith("docker-image://")) {
+          throw new IllegalArgumentException(
+              "is not below the project's folder; name a folder of the project");
+        }
+        return text;
       } else if (names.contains(ComposeProject.serviceName(service))) {
         return "service:" + at.reading().fullName(service);
       }

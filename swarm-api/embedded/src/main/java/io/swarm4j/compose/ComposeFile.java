@@ -89,7 +89,7 @@ public final class ComposeFile {
     }
     Path first = files.get(0).toAbsolutePath().normalize();
     Path parent = Optional.ofNullable(first.getParent()).orElse(first);
-    Files reader = new Files(parent);
+    Files reader = new Files(parent, options);
     Map<String, String> texts = new LinkedHashMap<>();
     for (Path file : files) {
       String text;
@@ -120,8 +120,12 @@ public final class ComposeFile {
     if (text.length() > Limits.FILE_BYTES) {
       throw refuse(name, "the compose file is larger than " + Limits.FILE_BYTES + " bytes");
     }
-    Path directory = options.directory().orElse(Path.of(""));
-    return new Source(Map.of(name, text), options, directory, options.directory().isPresent())
+    Path directory = options.directory().or(options::confinedTo).orElse(Path.of(""));
+    return new Source(
+            Map.of(name, text),
+            options,
+            directory,
+            options.directory().or(options::confinedTo).isPresent())
         .read(StackReader::read);
   }
 
@@ -135,7 +139,7 @@ public final class ComposeFile {
 
     /** Merges the files, and passes them to a reader in the form of a stack file. */
     <T> T read(BiFunction<Yaml, ReadContext, T> reader) {
-      Files files = new Files(options.selfContained() ? null : directory);
+      Files files = new Files(options.selfContained() ? null : directory, options);
       boolean readsFolder = readsDotEnv && !options.selfContained();
       List<Warning> warnings = new ArrayList<>();
       Map<String, String> variables = readsFolder ? dotEnv(files, options, warnings) : Map.of();
@@ -183,7 +187,7 @@ public final class ComposeFile {
     }
     for (String suffix : List.of(".override.yml", ".override.yaml")) {
       String override = name.group(1) + suffix;
-      if (java.nio.file.Files.isRegularFile(reading.files().resolve(null, override, Map.of()))) {
+      if (reading.files().isFile(reading.files().sibling(override))) {
         reading.warn(
             root.mark(),
             "services",
@@ -195,8 +199,8 @@ public final class ComposeFile {
 
   private static Map<String, String> dotEnv(
       Files files, ComposeOptions options, List<Warning> warnings) {
-    Path path = files.resolve(null, DOT_ENV, Map.of());
-    if (!java.nio.file.Files.isRegularFile(path)) {
+    Path path = files.sibling(DOT_ENV);
+    if (!files.isFile(path)) {
       return Map.of();
     }
     try {

@@ -3,6 +3,7 @@ package io.swarm4j.compose;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Names;
+import io.swarm4j.model.internal.ImageReference;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
@@ -11,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,9 @@ public final class ComposeOptions {
   private final @Nullable Path directory;
   private final @Nullable Boolean strict;
   private final boolean selfContained;
+  private final @Nullable Path confinedTo;
+  private final String pushTo;
+  private final Consumer<String> buildOutput;
   private final boolean containers;
   private final @Nullable Meaning meaning;
   private final Set<String> profiles;
@@ -43,7 +48,7 @@ public final class ComposeOptions {
    * @since 0.4.0
    */
   public enum Meaning {
-    /** Interprets the file as {@code docker stack deploy} does. This is the default. */
+    /** Interprets the file as {@code docker stack deploy} does. */
     STACK,
     /**
      * Interprets the file as {@code docker compose} does. A service restarts only if the file says
@@ -64,6 +69,9 @@ public final class ComposeOptions {
     directory = builder.directory;
     strict = builder.strict;
     selfContained = builder.selfContained;
+    confinedTo = builder.confinedTo;
+    pushTo = builder.pushTo;
+    buildOutput = builder.buildOutput;
     containers = builder.containers;
     meaning = builder.meaning;
     profiles = builder.profiles;
@@ -144,13 +152,27 @@ public final class ComposeOptions {
   }
 
   /**
+   * {@return the folder that no path of the file may leave, or empty if there is none}
+   *
+   * @since 0.13.0
+   */
+  public Optional<Path> confinedTo() {
+    return Optional.ofNullable(confinedTo);
+  }
+
+  Project.@Nullable Confinement confinement() {
+    return confinedTo == null ? null : new Project.Confinement(confinedTo, pushTo, buildOutput);
+  }
+
+  /**
    * Returns whether the file is interpreted as a stack file or as a file for {@code docker
    * compose}.
    *
    * @since 0.4.0
    */
   public Meaning meaning() {
-    return Objects.requireNonNullElse(meaning, Meaning.STACK);
+    return Objects.requireNonNullElse(
+        meaning, confinedTo == null ? Meaning.STACK : Meaning.DETECTED);
   }
 
   boolean hasMeaning() {
@@ -204,6 +226,9 @@ public final class ComposeOptions {
     Builder builder = new Builder(stackName).environment(environment);
     builder.strict = strict;
     builder.directory = directory;
+    builder.confinedTo = confinedTo;
+    builder.pushTo = pushTo;
+    builder.buildOutput = buildOutput;
     builder.services(services).excludedServices(excludedServices).containers(containers);
     builder.meaning = meaning;
     return builder.selfContained(selfContained).profiles(profiles);
@@ -216,6 +241,9 @@ public final class ComposeOptions {
     private @Nullable Path directory;
     private @Nullable Boolean strict;
     private boolean selfContained;
+    private @Nullable Path confinedTo;
+    private String pushTo = "";
+    private Consumer<String> buildOutput = _ -> {};
     private boolean containers;
     private @Nullable Meaning meaning;
     private Set<String> profiles = Set.of();
@@ -277,8 +305,51 @@ public final class ComposeOptions {
     }
 
     /**
+     * Confines the file to a folder, such as a customer's checkout. The file may use {@code .env},
+     * {@code env_file}, {@code extends}, {@code include} and {@code build} below that folder, also
+     * in the scope of a tenant. Mounted files reach its tasks as read-only copies. See {@code
+     * docs/builds.md} in the manual. By default a file is not confined.
+     *
+     * @param folder the folder that no path or link may leave
+     * @return this builder
+     * @since 0.13.0
+     */
+    public Builder confinedTo(Path folder) {
+      confinedTo = folder.toAbsolutePath().normalize();
+      return this;
+    }
+
+    /**
+     * Sets where the images of a {@linkplain #confinedTo confined} file are pushed if the file
+     * names no registry for them. By default they stay on the engine that has built them.
+     *
+     * @param prefix a registry with a path, such as {@code registry.example.com/acme}, to which the
+     *     name of each service is appended
+     * @return this builder
+     * @since 0.13.0
+     */
+    public Builder pushTo(String prefix) {
+      pushTo = prefix.replaceFirst("/$", "");
+      return this;
+    }
+
+    /**
+     * Sets the receiver of the output of a {@linkplain #confinedTo confined} file's builds. By
+     * default only the last lines of a failed build are shown, in its exception.
+     *
+     * @param output receives each line, on a thread of the swarm
+     * @return this builder
+     * @since 0.13.0
+     */
+    public Builder buildOutput(Consumer<String> output) {
+      buildOutput = Objects.requireNonNull(output, "output");
+      return this;
+    }
+
+    /**
      * Sets whether the file is interpreted as a stack file or as a file for {@code docker compose}.
-     * The default is {@link Meaning#STACK}.
+     * The default is {@link Meaning#STACK}, and {@link Meaning#DETECTED} for a {@linkplain
+     * #confinedTo confined} file.
      *
      * @since 0.4.0
      */
@@ -354,7 +425,18 @@ public final class ComposeOptions {
      * @throws InvalidSpecException if the stack's name is not a valid DNS label
      */
     public ComposeOptions build() {
-      Names.dnsLabel(Check.of("ComposeOptions"), stackName, "stackName").orThrow();
+      Names.dnsLabel(Check.of("ComposeOptions"), stackName, "stackName")
+          .that(
+              pushTo.isEmpty() || new ImageReference(pushTo + "/image").registry() != null,
+              "pushTo",
+              pushTo,
+              "a registry's host with an optional path, such as registry.example.com/acme")
+          .that(
+              pushTo.isEmpty() || confinedTo != null,
+              "pushTo",
+              pushTo,
+              "no value without confinedTo")
+          .orThrow();
       return new ComposeOptions(this);
     }
   }

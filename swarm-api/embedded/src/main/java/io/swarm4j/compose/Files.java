@@ -1,5 +1,6 @@
 package io.swarm4j.compose;
 
+import io.swarm4j.internal.ConfinedFolder;
 import io.swarm4j.text.internal.TextFile;
 import java.io.File;
 import java.io.IOException;
@@ -18,6 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Files {
   private final @Nullable Path directory;
+
+  /** The folder that no path may leave, or null if there is none. */
+  private final @Nullable Path root;
+
   private final Map<Path, byte[]> read = new HashMap<>();
 
   /**
@@ -25,7 +30,8 @@ final class Files {
    *
    * @param directory the base folder, or null if the compose text may not refer to any file
    */
-  Files(@Nullable Path directory) {
+  Files(@Nullable Path directory, ComposeOptions options) {
+    this.root = options.confinedTo().orElse(null);
     this.directory = directory == null ? null : directory.toAbsolutePath().normalize();
   }
 
@@ -50,12 +56,35 @@ final class Files {
           throw new IllegalArgumentException(
               "begins with ~ but the variable HOME is not set; set HOME (or USERPROFILE on Windows), or write an absolute path");
         }
-        return Path.of(home + path.substring(1)).normalize();
+        return confined(Path.of(home + path.substring(1)).normalize());
       }
-      return Objects.requireNonNullElse(folder, directory).resolve(path).normalize();
+      return confined(Objects.requireNonNullElse(folder, directory).resolve(path).normalize());
     } catch (InvalidPathException malformed) {
       throw new IllegalArgumentException("is not a path: " + malformed.getReason(), malformed);
     }
+  }
+
+  /** Returns a path that may be read, and otherwise throws {@link IllegalArgumentException}. */
+  Path confined(Path path) {
+    if (root != null && !ConfinedFolder.contains(root, path)) {
+      throw new IllegalArgumentException(
+          "leads out of the project's folder; use a file below that folder, or a named volume");
+    }
+    return path;
+  }
+
+  /**
+   * Checks whether a path is an ordinary file. A link that leaves the folder counts as one, whose
+   * reading then fails.
+   */
+  boolean isFile(Path path) {
+    return (root != null && !ConfinedFolder.contains(root, path))
+        || java.nio.file.Files.isRegularFile(path);
+  }
+
+  /** Returns the path of a file in the project's own directory, without checking it. */
+  Path sibling(String name) {
+    return Objects.requireNonNull(directory).resolve(name);
   }
 
   /**
@@ -68,6 +97,10 @@ final class Files {
     byte[] known = read.get(path);
     if (known != null) {
       return known;
+    }
+    if (root != null && java.nio.file.Files.exists(confined(path)) && !isFile(path)) {
+      throw new IllegalArgumentException(
+          "is no ordinary file: " + path); // A named pipe would block the reader.
     }
     try (InputStream in = java.nio.file.Files.newInputStream(path)) {
       byte[] bytes = in.readNBytes(Limits.FILE_BYTES + 1);

@@ -182,9 +182,16 @@ final class MountReader {
     ReadContext reading = item.reading();
     boolean isRelative = !source.startsWith("/") && !MountParts.isWindows(source);
     try {
+      boolean isConfined = reading.options().confinedTo().isPresent();
+      if (isConfined && !isRelative) {
+        throw new IllegalArgumentException(
+            "is a path of the host; mount a file below the project's folder, or a named volume");
+      }
       String path = isRelative ? item.resolve(source).toString() : source;
       builder.source(path);
-      if (creates && isRelative && reading.isProject()) {
+      if (isConfined) {
+        return; // MountCopies replaces the mount.
+      } else if (creates && isRelative && reading.isProject()) {
         reading.folders().add(path);
       } else if (!creates
           && reading.options().containers()
@@ -228,6 +235,15 @@ final class MountReader {
                   "the external volume '"
                       + volume.name()
                       + "' does not exist; create it with docker volume create, or remove 'external' so that the stack creates it"));
+    } else if (settings != null
+        && settings.options().containsKey("device")
+        && item.reading().options().confinedTo().isPresent()) {
+      item.fault(
+          Code.UNSUPPORTED,
+          key,
+          "the volume '"
+              + Value.shorten(key)
+              + "' names a device or folder of the host; remove its driver_opts");
     } else if (settings != null) {
       item.reading()
           .countGenerated(

@@ -1,8 +1,10 @@
 package io.swarm4j.compose;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param restartsWith for each service, the dependencies whose update restarts it
  * @param keys the keys whose effect depends on the swarm
  * @param strict the value of {@link ComposeOptions.Builder#strict}, or null if it was not set
+ * @param confinement the settings of a file that is confined to a folder, or null for any other
+ *     file
  * @since 0.13.0
  */
 public record Project(
@@ -23,11 +27,12 @@ public record Project(
     Set<String> omitted,
     Map<String, Set<String>> restartsWith,
     List<Key> keys,
-    @Nullable Boolean strict) {
+    @Nullable Boolean strict,
+    @Nullable Confinement confinement) {
 
   /** The value for a stack that consists only of its specs. */
   public static final Project NONE =
-      new Project(Map.of(), Set.of(), Set.of(), Map.of(), List.of(), null);
+      new Project(Map.of(), Set.of(), Set.of(), Map.of(), List.of(), null, null);
 
   /** Creates an instance with immutable copies of the collections. */
   public Project {
@@ -126,4 +131,17 @@ public record Project(
     /** No swarm applies the key, and a container must not run without it. */
     SECURITY
   }
+
+  /** Returns a copy with other sources of images. */
+  public Project withImages(Map<String, Image> others) {
+    return new Project(others, folders, omitted, restartsWith, keys, strict, confinement);
+  }
+
+  /**
+   * The settings of a file that is confined to a folder.
+   *
+   * @param pushTo the prefix for built images that name no registry, or an empty string
+   * @param output receives the lines of the builds
+   */
+  public record Confinement(Path folder, String pushTo, Consumer<String> output) {}
 }

@@ -82,7 +82,7 @@ final class ProjectImports {
     Map<String, String> outer = reading.variables(item.mark());
     List<Yaml> files = Tree.items(Tree.get(item, "env_file"));
     Path dotEnv = folder.resolve(".env");
-    if (files.isEmpty() && java.nio.file.Files.isRegularFile(dotEnv)) {
+    if (files.isEmpty() && reading.files().isFile(dotEnv)) {
       files = List.of(Tree.scalar(item.mark(), dotEnv.toString().replace("$", "$$")));
     }
     Map<String, String> all = new TreeMap<>(outer);

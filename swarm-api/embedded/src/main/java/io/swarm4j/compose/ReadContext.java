@@ -47,6 +47,7 @@ final class ReadContext {
   private final Set<Project.Key> keys = new LinkedHashSet<>();
   private final Set<String> folders = new HashSet<>();
   private final Set<String> omitted = new HashSet<>();
+  private final MountCopies copies = new MountCopies();
   private long produced;
   private boolean project;
 
@@ -115,7 +116,10 @@ final class ReadContext {
     } finally {
       deferred = null;
     }
-    mistakes.forEach(options.containers() ? this::fault : each -> needs(need, each));
+    mistakes.forEach(
+        options.containers() || options.confinedTo().isPresent()
+            ? this::fault
+            : each -> needs(need, each));
     return mistakes.isEmpty() ? result : null;
   }
 
@@ -135,6 +139,10 @@ final class ReadContext {
   /** Returns the full names of the services that are left out, to which the caller may add. */
   Set<String> omitted() {
     return omitted;
+  }
+
+  MountCopies copies() {
+    return copies;
   }
 
   /** Returns the keys whose effect depends on the swarm, redacted and sorted by position. */
@@ -307,7 +315,9 @@ final class ReadContext {
    * Such a caller may expect that the environment of the process is read.
    */
   private String whereValuesComeFrom() {
-    return options.environment().isEmpty() && !options.selfContained()
+    return options.environment().isEmpty()
+            && !options.selfContained()
+            && options.confinedTo().isEmpty()
         ? " (values come from ComposeOptions.environment and the file .env; to use those of this process, pass System.getenv())"
         : "";
   }

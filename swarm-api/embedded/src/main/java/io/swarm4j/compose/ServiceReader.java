@@ -119,7 +119,8 @@ final class ServiceReader {
         reading.omitted(),
         restartsWith,
         keys,
-        reading.options().strictness());
+        reading.options().strictness(),
+        reading.options().confinement());
   }
 
   /** Returns the full names of the services for which {@link #read} has returned null. */
@@ -196,6 +197,12 @@ final class ServiceReader {
                     deploy.child("placement", DeployReader.PLACEMENT).at("max_replicas_per_node"));
     rules.locate(origins);
     ServiceSpec spec = origins.build(() -> builder.task(task).build());
+    if (spec != null
+        && service.has("volumes")
+        && section.reading().options().confinedTo().isPresent()
+        && !section.reading().isFaulty(service.at("volumes").path())) {
+      spec = section.reading().copies().replace(spec, service.at("volumes"));
+    }
     return named && !section.reading().isFaulty(deploy.at("mode").path()) ? spec : null;
   }
 

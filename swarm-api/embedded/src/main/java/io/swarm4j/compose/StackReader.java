@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Reads the top level of a compose file and assembles the {@link Stack}. */
 final class StackReader {
@@ -64,9 +65,11 @@ final class StackReader {
                 .map(Definition::spec)
                 .filter(Objects::nonNull)
                 .toList(),
-            definitions.configs().values().stream()
-                .map(Definition::spec)
-                .filter(Objects::nonNull)
+            Stream.concat(
+                    definitions.configs().values().stream()
+                        .map(Definition::spec)
+                        .filter(Objects::nonNull),
+                    reading.copies().configs().stream())
                 .toList(),
             externals(definitions),
             reading.warnings(),

@@ -15,6 +15,7 @@ import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.internal.jobs.RequestIds;
 import io.swarm4j.internal.records.CommitOrder;
 import io.swarm4j.internal.workers.CallContext;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
@@ -24,12 +25,14 @@ import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.ScopeLogins;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.OpenOperations;
 import io.swarm4j.write.internal.RequestContext;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -385,7 +388,14 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     ImageResolver given = options.registry();
     return given == ImageResolver.NONE
         ? given
-        : (image, login) -> UpdateCall.send(() -> forUsers(given.resolve(image, login)));
+        : (image, login) ->
+            UpdateCall.send(
+                () -> forUsers(given.resolve(image, login == null ? loginOfScope(image) : login)));
+  }
+
+  private @Nullable String loginOfScope(String image) {
+    Payload login = ScopeLogins.find(known(), scope(), image);
+    return login == null ? null : Base64.getUrlEncoder().encodeToString(login.bytes());
   }
 
   /** Returns a validator for a request that creates or changes a single service. */

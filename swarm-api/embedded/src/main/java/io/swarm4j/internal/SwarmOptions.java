@@ -44,7 +44,8 @@ public record SwarmOptions(
     AccessPolicy access,
     AuditTrail audit,
     ImageResolver registry,
-    List<Admission> admission) {
+    List<Admission> admission,
+    ImageBuilders builders) {
 
   public SwarmOptions {
     nodes = List.copyOf(nodes);
@@ -62,6 +63,7 @@ public record SwarmOptions(
         .runtimeOf(Map.of())
         .addedRuntimes(List.of())
         .admission(List.of())
+        .builders(new ImageBuilders())
         .time(time)
         .cluster(ClusterSpec.DEFAULT)
         .placement(PlacementOptions.DEFAULT)

@@ -670,10 +670,11 @@ public final class SwarmNode implements AutoCloseable {
    *
    * <p>A node becomes ready when it first takes part in its swarm after its start. A manager must
    * vote by then, and one of its own calls must have reached the leader. A cluster that shrinks
-   * must have removed its absent voters. The node then stays ready until it is closed or its log
-   * has failed for good, even if a worker fails or the swarm loses its majority. Such trouble
-   * affects all members alike, so it would take the whole application offline. This method does not
-   * block. See {@code docs/kubernetes.md} in the manual.
+   * must have removed its absent voters. The kernel's data plane must have taken over the
+   * containers that an earlier process has left running. The node then stays ready until it is
+   * closed or its log has failed for good, even if a worker fails or the swarm loses its majority.
+   * Such trouble affects all members alike, so it would take the whole application offline. This
+   * method does not block. See {@code docs/kubernetes.md} in the manual.
    *
    * @return true if this node is ready
    * @since 0.6.0

@@ -12,6 +12,7 @@ import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.formation.internal.Resizing;
 import io.swarm4j.internal.ArtifactVersions;
 import io.swarm4j.internal.Closeables;
+import io.swarm4j.internal.ImageBuilders;
 import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.internal.assembly.NodeRuntimes;
 import io.swarm4j.internal.workers.WorkerOverview;
@@ -811,7 +812,8 @@ public final class SwarmNodeBuilder {
         electionTimeout(),
         time,
         List.copyOf(reservedPorts),
-        fenceCommand);
+        fenceCommand,
+        new ImageBuilders());
   }
 
   /**

@@ -106,7 +106,7 @@ final class ScopeCommand {
                   "Sets one part of the policy, and can be repeated. Examples of the parts are"
                       + " ports=80,8000-8999, images=registry.example.com/*,"
                       + " nodes=node.role==worker, constraints=node.labels.zone,"
-                      + " local-data=requires, check-images=true and allowed-prefixes=10.1.0.0/16."
+                      + " local-data=requires, check-images=true, unisolated-builds=15m and allowed-prefixes=10.1.0.0/16."
                       + " An empty value resets the part to the inherited or"
                       + " default value.")
           @Nullable List<String> settings) {

@@ -25,6 +25,12 @@ import java.util.regex.Pattern;
  */
 public final class ComposeProject {
   /**
+   * The label that lists, one in each line, the copied folders that a confined file has mounted
+   * writable.
+   */
+  public static final String COPIES_LABEL = "io.swarm4j.compose.copies";
+
+  /**
    * The service label that enables Docker Compose semantics. Its value is one of the {@code
    * RESTART_} constants.
    */

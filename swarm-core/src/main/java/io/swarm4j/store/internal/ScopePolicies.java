@@ -52,7 +52,8 @@ public final class ScopePolicies {
         data == null && scope.featureLevel() >= LEVEL ? MovePolicy.LocalData.REQUIRES : data,
         switchOf(scope, own.awaitsRemovedNodes(), all.awaitsRemovedNodes()),
         switchOf(scope, own.checksImages(), all.checksImages()),
-        allowedPrefixes(whole, name));
+        allowedPrefixes(whole, name),
+        own.unisolatedBuilds() == null ? all.unisolatedBuilds() : own.unisolatedBuilds());
   }
 
   private static boolean switchOf(Scope scope, @Nullable Boolean own, @Nullable Boolean inherited) {
@@ -87,7 +88,15 @@ public final class ScopePolicies {
     return policy == null || policy.allowedPrefixes().isEmpty()
         ? null
         : new ScopePolicy(
-            List.of(), List.of(), List.of(), List.of(), null, null, null, policy.allowedPrefixes());
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            null,
+            null,
+            null,
+            policy.allowedPrefixes(),
+            null);
   }
 
   private static <T> List<T> or(List<T> own, List<T> inherited) {

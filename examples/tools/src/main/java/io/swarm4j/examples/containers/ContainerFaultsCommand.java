@@ -51,7 +51,7 @@ public final class ContainerFaultsCommand implements Callable<Integer> {
   @Option(
       names = "--machines",
       description =
-          "Runs the tutorial on three machines instead, through a redeployment, a kill, a reboot, a"
+          "Runs the tutorial on three machines instead, through redeployments, a kill, a reboot, a"
               + " power cut and a restart of the engine.")
   private boolean machines;
 

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One machine with the program of {@code docs/containers-on-several-machines.md}. The program gets
- * a worker service, which writes to the database, and two further commands, and its front service
- * resolves the name {@code hello} again every second, from one lasting socket. For a {@link
- * MoveSequence}, the program is a {@link DatabaseNode} instead.
+ * a worker service, which writes to the database, a service that looks up a name without a cache,
+ * and two further commands. Its front service resolves the name {@code hello} again every second,
+ * from one lasting socket. For a {@link MoveSequence}, the program is a {@link DatabaseNode}
+ * instead.
  */
 final class FleetMember implements AutoCloseable {
   static final int COUNT = 3;
@@ -26,6 +27,11 @@ final class FleetMember implements AutoCloseable {
           .withContainer(it -> it.withCommand(List.of("sh", "-c", "trap exit INT; while sleep 1; do psql -h db -U postgres -qc "
               + "'create table if not exists work (at timestamptz); insert into work values (now())'; done"))));
       swarm.services().awaitConverged("worker", LIMIT);
+      swarm.services().apply(ServiceSpec.of("lookup", "localhost/shop/postgres")
+          .withMode(new io.swarm4j.model.ServiceMode.Global()).withNetwork("back").withEnv("RES_OPTIONS", "timeout:1 attempts:2")
+          .withContainer(it -> it.withCommand(List.of("sh", "-c",
+              "trap exit INT; while sleep 0.1; do getent ahostsv4 hello > /dev/null || date +%T.%N; done"))));
+      swarm.services().awaitConverged("lookup", LIMIT);
       """;
   private static final String COMMANDS =
       """
@@ -139,6 +145,14 @@ final class FleetMember implements AutoCloseable {
 
   boolean hasDatabaseVolume() throws IOException, InterruptedException {
     return machine.run("docker volume ls -q").lines().anyMatch("shop-db"::equals);
+  }
+
+  /** Returns the times at which this machine's container could not resolve a name. */
+  List<String> failedLookupsSince(long millis) throws IOException, InterruptedException {
+    return machine
+        .run("docker logs --since " + millis / 1000 + " $(docker ps -q -f name=lookup)")
+        .lines()
+        .toList();
   }
 
   /** Checks whether this machine's database has a row that the worker has written after a time. */

@@ -15,14 +15,14 @@ import java.util.function.Consumer;
  * machine. A seed chooses whether an event hits the leader, and how long the machine stays away.
  *
  * <p>Each event has a period in which requests to the other machines may fail. A redeployment may
- * fail no request at all, and neither a redeployment nor a killed program that returns in time may
- * replace a container. The database must keep its machine and all confirmed rows, and the worker
- * must work again.
+ * fail no request and no lookup of a name, and neither a redeployment nor a killed program that
+ * returns in time may replace a container. The database must keep its machine and all confirmed
+ * rows, and the worker must work again.
  */
 final class FleetSequence {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final long POLL_MILLIS = 250;
-  private static final int CONTAINERS = 8;
+  private static final int CONTAINERS = 11;
 
   /** The time in which the other machines must stop choosing a task that cannot serve. */
   private static final long WITHDRAWAL_MILLIS = 3000;
@@ -98,8 +98,7 @@ final class FleetSequence {
     replaced.removeAll(containers());
     List<Lan.Call> calls =
         lan.calls(begun, ended).stream()
-            .filter(call ->
-                event == FleetEvent.REDEPLOYMENT || !call.address().equals(victim.address()))
+            .filter(call -> event.isSeamless() || !call.address().equals(victim.address()))
             .toList();
     List<Lan.Call> failed = calls.stream().filter(Lan.Call::failed).toList();
     var times = failed.stream().mapToLong(Lan.Call::begun).summaryStatistics();
@@ -132,6 +131,17 @@ final class FleetSequence {
               + (late.get(0).begun() - begun)
               + " ms after the event");
     }
+    for (FleetMember member : event.isSeamless() ? members : List.<FleetMember>of()) {
+      List<String> lookups = member.failedLookupsSince(begun);
+      if (!lookups.isEmpty()) {
+        throw new Violation(
+            lookups.size()
+                + " lookups have failed on "
+                + member
+                + ", the first at "
+                + lookups.getFirst());
+      }
+    }
     if (!replaced.isEmpty() && promise.keepsContainers()) {
       throw new Violation("the containers " + replaced + " were replaced");
     }
@@ -147,6 +157,17 @@ final class FleetSequence {
         victim.end("TERM");
         Thread.sleep(absence);
         victim.start();
+        yield new Promise(begun, true);
+      }
+      case ROLLING_REDEPLOYMENT -> {
+        // The order visits each pair of neighbors in both directions, because a node chooses which
+        // other node answers for it.
+        for (int step : List.of(0, 1, 2, 0, 2, 1, 0)) {
+          FleetMember next = members.get((members.indexOf(victim) + step) % members.size());
+          next.end("TERM");
+          next.start();
+          awaitReady(next);
+        }
         yield new Promise(begun, true);
       }
       case KILL -> {

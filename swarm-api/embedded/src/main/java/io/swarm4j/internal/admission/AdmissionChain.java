@@ -7,6 +7,7 @@ import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.PermissionDeniedException;
@@ -259,7 +260,20 @@ public final class AdmissionChain implements AutoCloseable {
     StoreTransaction whole = AdmissionRun.whole(tx);
     int start = whole.size();
     T result = request.get();
-    List<Change> changes = AdmissionRun.changesSince(whole, start);
+    OldVersions versions = new OldVersions(whole, AdmissionRun.changesSince(whole, start));
+    while (true) {
+      try {
+        checkQuotas(whole, AdmissionRun.changesSince(whole, start));
+        return result;
+      } catch (InvalidSpecException | ConflictException full) {
+        if (!versions.makeRoom()) {
+          throw full;
+        }
+      }
+    }
+  }
+
+  private void checkQuotas(StoreTransaction whole, List<Change> changes) {
     // Runs the quota checks without recording what they read. When a follower forwards a write, the
     // leader uses the recorded reads to detect conflicts. That is unnecessary here, because the
     // leader repeats the quota checks itself.
@@ -270,7 +284,6 @@ public final class AdmissionChain implements AutoCloseable {
           bytes.check(whole, changes);
           requestIds.check(whole, changes);
         });
-    return result;
   }
 
   /**

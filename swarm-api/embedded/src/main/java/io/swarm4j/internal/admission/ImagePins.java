@@ -7,6 +7,7 @@ import io.swarm4j.model.Placement;
 import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskSpec;
+import io.swarm4j.model.internal.BuiltImages;
 import io.swarm4j.time.internal.Failures;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -123,6 +124,6 @@ public final class ImagePins {
   }
 
   private static boolean isPinned(String image) {
-    return image.indexOf('@') >= 0;
+    return image.indexOf('@') >= 0 || BuiltImages.includes(image);
   }
 }

@@ -4,6 +4,7 @@ import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.BuiltImages;
 import io.swarm4j.model.internal.ImageReference;
 import io.swarm4j.store.State;
 import io.swarm4j.store.internal.ScopePolicies;
@@ -20,7 +21,9 @@ record PolicyRules(ScopePolicy policy) {
 
   boolean allowsImage(String image) {
     String name = qualified(image);
+    // A node runs a built image only for the scope that the operator has allowed to build it.
     return policy.images().isEmpty()
+        || BuiltImages.includes(image)
         || policy.images().stream().anyMatch(pattern -> matches(pattern, image, name));
   }
 

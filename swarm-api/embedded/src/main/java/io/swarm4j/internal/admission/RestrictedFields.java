@@ -92,7 +92,7 @@ final class RestrictedFields {
    */
   private static final Pattern OWN_SETTING =
       Pattern.compile(
-          "io\\.swarm4j\\.compose(\\.optional)?|swarm4j\\.(dns\\.members|on-disconnect|storage\\.multi-writer"
+          "io\\.swarm4j\\.compose(\\.optional|\\.copies)?|swarm4j\\.(dns\\.members|on-disconnect|storage\\.multi-writer"
               + "|moves\\.(max-missing|parallelism|on-drain|local-data)"
               + "|lb\\.(algorithm|proxy-protocol|proxy-protocol-in|same-node-first|stickiness"
               + "|max-connections|max-per-backend|idle-timeout|slow-start|drain))");

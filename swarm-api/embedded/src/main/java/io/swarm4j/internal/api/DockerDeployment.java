@@ -13,8 +13,6 @@ import io.swarm4j.internal.ContainerRuntimes;
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.InvalidSpecException;
-import io.swarm4j.model.NotFoundException;
-import io.swarm4j.model.Payload;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
@@ -254,21 +252,14 @@ final class DockerDeployment {
           && obtained.add(List.of(spec.task().container().image(), source))) {
         for (ApplicationEngine engine : engines) {
           done =
-              done.thenCompose(_ -> engine.obtain(spec, source, this::secret))
+              done.thenCompose(
+                      _ -> engine.obtain(spec, source, name -> ImagesApi.secret(stack, name)))
                   .thenAccept(warning ->
                       Stream.of(warning).filter(text -> !text.isEmpty()).forEach(warnings::add));
         }
       }
     }
     return done;
-  }
-
-  private Payload secret(String name) {
-    return stack.secrets().stream()
-        .filter(secret -> secret.name().equals(name))
-        .findFirst()
-        .orElseThrow(() -> NotFoundException.of("secret", name))
-        .data();
   }
 
   private CompletionStage<Deployment> surveyAndWrite(RequestContext context, Write write) {

@@ -176,12 +176,13 @@ final class StackFit {
 
   private void judgeBuild(ServiceSpec spec, ComposeFault report) {
     Project.Image image = given.project().images().get(spec.name());
-    if (image == null || (builds() && image.build() != null)) {
+    if (image == null
+        || ((builds() || given.project().confinement() != null) && image.build() != null)) {
       return;
     }
     String cause =
         host.isTenant()
-            ? "the stack is a tenant's"
+            ? "the stack is a tenant's, and its file is not read with ComposeOptions.Builder.confinedTo"
             : !hasOneEngine
                 ? "only a swarm with docker() or containers() on one engine builds images"
                 : "the file is self-contained or its build section has an error";

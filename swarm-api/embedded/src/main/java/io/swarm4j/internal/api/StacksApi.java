@@ -26,6 +26,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.Printable;
+import io.swarm4j.store.Actor;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.TaskErrors;
@@ -46,6 +47,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -76,7 +78,9 @@ public record StacksApi(Host host) implements Stacks {
   @Override
   public Deployment deploy(Path composeFile, ComposeOptions options) {
     ComposeOptions usable =
-        host.isTenant() ? options.toBuilder().selfContained(true).build() : options;
+        host.isTenant() && options.confinedTo().isEmpty()
+            ? options.toBuilder().selfContained(true).build()
+            : options;
     return deploy(read(() -> ComposeFile.read(composeFile, usable)));
   }
 
@@ -143,11 +147,23 @@ public record StacksApi(Host host) implements Stacks {
   @Override
   public Deployment deploy(Stack stack, Leftovers leftovers) {
     return deploy(
-        new DockerDeployment(host, stack, false), each -> each.run(leftovers), logOf(stack));
+        new DockerDeployment(host, new ImagesApi(host).buildAll(stack), false),
+        each -> each.run(leftovers),
+        logOf(stack));
   }
 
   @Override
   public CompletionStage<Deployment> deployAsync(Stack stack, Leftovers leftovers) {
+    if (stack.project().confinement() != null
+        && stack.project().images().values().stream().anyMatch(image -> image.build() != null)) {
+      String actor = Actor.current();
+      ThreadFactory threads =
+          host.options().time().newThreads("swarm-" + host.options().name() + "-deployment");
+      return host.forUsers(
+          CompletableFuture.supplyAsync(
+              () -> Actor.as(actor, () -> deploy(stack, leftovers)),
+              step -> threads.newThread(step).start()));
+    }
     return deployAsync(
         new DockerDeployment(host, stack, false), each -> each.run(leftovers), logOf(stack));
   }

@@ -416,7 +416,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     Path data = options.dataDirectory();
     return NodeFiles.with(
         data == null ? null : data.resolve("pulled-images." + node.name() + ".json"),
-        () -> all.create(node, options.time(), agentLoop));
+        () -> options.builders().collect(() -> all.create(node, options.time(), agentLoop)));
   }
 
   private void endSilence(NodeId id) {

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.jobs;
 
+import io.swarm4j.ExecResult;
 import io.swarm4j.JobQueue;
 import io.swarm4j.JobRequest;
 import io.swarm4j.Jobs;
@@ -19,6 +20,7 @@ import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.Durations;
@@ -114,6 +116,11 @@ public record JobsApi(Host host) implements Jobs {
   public String call(String job, Map<String, String> parameters, Duration timeout) {
     UpdateCall.refuseBlocking();
     return host.waiting().joinTimed(callAsync(job, parameters, timeout), timeout);
+  }
+
+  @Override
+  public ExecResult runOnce(ServiceSpec spec, Duration timeout) {
+    return OneOffRun.run(host, spec, Durations.bounded(timeout));
   }
 
   @Override

@@ -450,7 +450,10 @@ public final class MemberNode implements AutoCloseable {
     NodeOptions node = new NodeOptions(settings.hostname(), identity().role(), Map.of());
     return NodeFiles.with(
         settings.directory().resolve("pulled-images.json"),
-        () -> settings.runtime().create(node, settings.time(), agentLoop));
+        () ->
+            settings
+                .builders()
+                .collect(() -> settings.runtime().create(node, settings.time(), agentLoop)));
   }
 
   private PeerCheck peerCheck() {
@@ -619,6 +622,7 @@ public final class MemberNode implements AutoCloseable {
         .access(settings.access())
         .admission(settings.admission())
         .registry(settings.imageResolver())
+        .builders(settings.builders())
         .audit(audit)
         .build();
   }
@@ -930,6 +934,12 @@ public final class MemberNode implements AutoCloseable {
     if (network != null) {
       network.prepareRestart();
     }
+  }
+
+  /** Checks whether the tasks of an earlier process no longer depend on other nodes. */
+  boolean hasTakenOver() {
+    NodeNetwork network = settings.runtime().network();
+    return network == null || network.hasTakenOver();
   }
 
   private void beginRestart(Duration wait) {

@@ -48,8 +48,8 @@ public final class MemberTroubles {
   }
 
   /**
-   * Checks whether the node takes part in its swarm, and its manager has a migrated state and has
-   * shown that it can call.
+   * Checks whether the node takes part in its swarm, its data plane has taken over, and its manager
+   * has a migrated state and has shown that it can call.
    */
   public boolean allowsReadiness() {
     ManagerPart part = node.manager();
@@ -57,7 +57,9 @@ public final class MemberTroubles {
       part.progress().hurry();
       return false;
     }
-    return takesPart() && (part == null || !Migrations.arePending(part.view()));
+    return takesPart()
+        && node.hasTakenOver()
+        && (part == null || !Migrations.arePending(part.view()));
   }
 
   /** Checks whether the manager's log has stopped until the next start. */

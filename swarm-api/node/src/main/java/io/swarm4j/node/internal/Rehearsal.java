@@ -7,6 +7,7 @@ import io.swarm4j.RuntimeFactory;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.assembly.internal.ManagerAssembly;
+import io.swarm4j.internal.ImageBuilders;
 import io.swarm4j.internal.assembly.NodeRuntimes;
 import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.model.NodeId;
@@ -67,7 +68,8 @@ public final class Rehearsal implements RuntimeFactory, NodeNetwork {
         given.electionTimeout(),
         given.time(),
         List.of(),
-        null);
+        null,
+        new ImageBuilders());
   }
 
   /** Assembles a manager whose only reconciler records the manager's own status. */

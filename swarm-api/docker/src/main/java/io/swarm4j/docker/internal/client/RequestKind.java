@@ -29,7 +29,8 @@ enum RequestKind {
           "GET /[^/]+/(events(?!.*[?&]until=)|containers/[^/]+/logs(?=.*follow=true))(\\?.*)?"
               + "|POST \\S*/(exec/[^/]+/start|containers/[^/]+/(wait|attach\\?.*))");
   private static final Pattern SLOW_STREAMS =
-      Pattern.compile("POST /[^/]+/(build|images/create(?=.*[?&]fromImage=))(\\?.*)?");
+      Pattern.compile(
+          "POST /[^/]+/(build|images/.+/push|images/create(?=.*[?&]fromImage=))(\\?.*)?");
 
   final int factor;
 

@@ -139,7 +139,7 @@ public final class ContainerTools implements AutoCloseable {
     }
   }
 
-  boolean isClosed() {
+  public boolean isClosed() {
     return closed;
   }
 

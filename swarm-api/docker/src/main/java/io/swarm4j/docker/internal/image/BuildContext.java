@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -147,7 +148,8 @@ final class BuildContext {
             && Arrays.equals(content, Files.readAllBytes(dockerfile));
     try (out) {
       TarWriter tar = new TarWriter(out);
-      addChildren(folder, isPacked ? "" : IGNORE_FILE, tar);
+      visitChildren(
+          folder, isPacked ? "" : IGNORE_FILE, (child, name) -> addEntry(child, name, tar));
       if (!isPacked) {
         // The engine deletes an ignored Dockerfile from the context, so COPY does not see the copy.
         tar.add(generated(DOCKERFILE), content);
@@ -176,7 +178,24 @@ final class BuildContext {
         .replaceFirst("/$", "");
   }
 
-  private void addChildren(Path parent, String skipped, TarWriter tar) throws IOException {
+  /** Returns the total size of the files that a build would send. */
+  long size() throws IOException {
+    AtomicLong bytes = new AtomicLong();
+    visitChildren(
+        folder,
+        "",
+        (file, _) ->
+            bytes.addAndGet(
+                Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                    .size()));
+    return bytes.get();
+  }
+
+  private interface Visitor {
+    void visit(Path file, String path) throws IOException;
+  }
+
+  private void visitChildren(Path parent, String skipped, Visitor visitor) throws IOException {
     List<Path> children;
     try (Stream<Path> listed = Files.list(parent)) {
       children = listed.sorted().toList();
@@ -185,12 +204,12 @@ final class BuildContext {
       String path = rawPath(child);
       boolean included = !isExcluded(TarEntry.text(path)) && !path.equals(skipped);
       if (included) {
-        addEntry(child, path, tar);
+        visitor.visit(child, path);
       }
       // An exception such as !target/app.jar can include a file of an excluded folder.
       if (Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)
           && (included || (Files.isReadable(child) && !rules.stream().allMatch(Rule::excludes)))) {
-        addChildren(child, skipped, tar);
+        visitChildren(child, skipped, visitor);
       }
     }
   }

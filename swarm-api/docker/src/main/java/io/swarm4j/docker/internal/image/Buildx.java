@@ -2,8 +2,12 @@ package io.swarm4j.docker.internal.image;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.dockerjava.api.model.AuthConfig;
 import io.swarm4j.compose.Project;
 import io.swarm4j.docker.EngineAddress;
+import io.swarm4j.docker.internal.client.StoredLogins;
 import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.time.internal.Subprocess;
 import java.io.BufferedReader;
@@ -15,8 +19,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -125,12 +131,47 @@ record Buildx(List<String> program, EngineAddress engine) {
         output.accept("the JVM cannot pass the build's arguments or labels; use a UTF-8 locale");
         return Optional.empty();
       }
-      return run(command(words), log, output) == 0
+      ProcessBuilder command = command(words);
+      if (request.logins() != null) {
+        useOnly(
+            request.logins(),
+            Files.createDirectory(folder.resolve("config")),
+            command.environment());
+      }
+      return run(command, log, output) == 0
           ? Optional.of(Files.readString(id).strip())
           : Optional.empty();
     } finally {
       LocalFiles.deleteTree(folder);
     }
+  }
+
+  /**
+   * Gives buildx a configuration with only the given logins, through which the docker CLI still
+   * finds its plugins.
+   */
+  private static void useOnly(List<AuthConfig> logins, Path folder, Map<String, String> variables)
+      throws IOException {
+    ObjectNode config = JsonNodeFactory.instance.objectNode();
+    config
+        .putArray("cliPluginsExtraDirs")
+        .add(StoredLogins.ofUser().folder().resolve("cli-plugins").toString());
+    ObjectNode auths = config.putObject("auths");
+    for (AuthConfig login : logins) {
+      String pair =
+          Objects.toString(login.getUsername(), "")
+              + ":"
+              + Objects.toString(login.getPassword(), "");
+      auths
+          .putObject(login.getRegistryAddress())
+          .put("auth", Base64.getEncoder().encodeToString(pair.getBytes(UTF_8)))
+          .put("identitytoken", login.getIdentitytoken());
+    }
+    // Without any entry, the CLI would look for the credential helper of the operating system.
+    auths.putObject("swarm4j.invalid");
+    Files.writeString(folder.resolve("config.json"), config.toString());
+    variables.put("DOCKER_CONFIG", folder.toString());
+    variables.keySet().removeAll(List.of("DOCKER_AUTH_CONFIG", "SSH_AUTH_SOCK"));
   }
 
   /** Checks a word against the JVM's locale, because Unix would get "?" for other characters. */

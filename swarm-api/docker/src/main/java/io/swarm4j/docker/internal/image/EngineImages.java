@@ -19,6 +19,7 @@ import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.BuiltImages;
 import io.swarm4j.model.internal.ImageLabels;
 import io.swarm4j.model.internal.ImageReference;
 import io.swarm4j.model.internal.StaleImages;
@@ -176,9 +177,24 @@ public final class EngineImages {
     return logins.of(image, null, true);
   }
 
+  /** Returns the given login for an image, or else the node's if that is allowed. */
+  Optional<AuthConfig> login(String image, @Nullable Payload given, boolean ofNode) {
+    return logins.of(image, given, ofNode && given == null).stream().findFirst();
+  }
+
   private InspectImageResponse obtain(
       TaskContext task, String image, Consumer<Reason> progress, Consumer<AutoCloseable> cancel)
       throws InterruptedException {
+    if (BuiltImages.includes(image)) {
+      ScopeId scope = task.scope();
+      return sought(image)
+          .filter(_ -> scope == null || BuiltImages.belongsTo(image, scope))
+          .orElseThrow(() ->
+              failure(
+                  image,
+                  "this scope has not built the image on this node's engine; build it again, and name a registry if the nodes have different engines",
+                  null));
+    }
     Optional<InspectImageResponse> matched = sought(image);
     Optional<InspectImageResponse> present =
         matched.filter(found -> hasAllowedName(task, image, found));

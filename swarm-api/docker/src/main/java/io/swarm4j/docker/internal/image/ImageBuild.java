@@ -2,6 +2,7 @@ package io.swarm4j.docker.internal.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.command.BuildImageCmd;
+import com.github.dockerjava.api.model.AuthConfig;
 import com.github.dockerjava.api.model.AuthConfigurations;
 import com.github.dockerjava.api.model.BuildResponseItem;
 import io.swarm4j.agent.TaskFailure;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -65,7 +67,17 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
    * @param secrets returns the content of the secret that has a given name in the swarm
    */
   public record Request(
-      String tag, Project.Build section, String platform, Function<String, Payload> secrets) {}
+      String tag,
+      Project.Build section,
+      String platform,
+      Function<String, Payload> secrets,
+      @Nullable List<AuthConfig> logins) {
+    /** Creates a request that uses the logins of the node's user. */
+    public Request(
+        String tag, Project.Build section, String platform, Function<String, Payload> secrets) {
+      this(tag, section, platform, secrets, null);
+    }
+  }
 
   /**
    * Builds and tags an image, and returns a reference to it. This method blocks.
@@ -164,7 +176,7 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
         command
             .withTarInputStream(resources.own(Files.newInputStream(archive)))
             .withDockerfilePath(dockerfile)
-            .withBuildAuthConfigs(logins(images, file, build));
+            .withBuildAuthConfigs(logins(images, file, request));
       }
       for (String name : file.platformArguments()) {
         command.withBuildArg(name, platformArgument(name, request.platform(), engine));
@@ -212,13 +224,20 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
     error = failure;
   }
 
-  private static AuthConfigurations logins(
-      EngineImages images, Dockerfile file, Project.Build build) {
+  private static AuthConfigurations logins(EngineImages images, Dockerfile file, Request request) {
     AuthConfigurations logins = new AuthConfigurations();
-    file.images(build.args()).stream()
-        .filter(base -> build.pull() || images.find(base).isEmpty())
-        .forEach(base -> images.loginsOfNode(base).forEach(logins::addConfig));
+    Objects.requireNonNullElseGet(
+            request.logins(), () -> loginsOfNode(images, file, request.section()))
+        .forEach(logins::addConfig);
     return logins;
+  }
+
+  /** Returns the node's logins for the base images that a build has to pull. */
+  static List<AuthConfig> loginsOfNode(EngineImages images, Dockerfile file, Project.Build build) {
+    return file.images(build.args()).stream()
+        .filter(base -> build.pull() || images.find(base).isEmpty())
+        .flatMap(base -> images.loginsOfNode(base).stream())
+        .toList();
   }
 
   private static void configure(BuildImageCmd command, Project.Build build, String platform) {

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.agent.ImageUse;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.BuiltImages;
 import io.swarm4j.store.seal.SafeFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ import java.util.UUID;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -383,6 +385,45 @@ public final class PulledImages {
   }
 
   /**
+   * Records the result of a build for a scope, before the image gets its further names. Until
+   * {@link #finishBuild}, the engine's events about those names do not count as an operator's.
+   */
+  synchronized void built(Pull build, String id, List<String> names) {
+    Image image = images.computeIfAbsent(id, _ -> new Image());
+    image.removable = true;
+    image.lastPulled = Instant.MAX;
+    image.references.add(build.reference);
+    names.forEach(name -> image.references.add(normalized(name)));
+    Stream.ofNullable(build.scope).forEach(scope -> image.permittedScopes.add(scope.toString()));
+    image.uses.add(new ImageUse(build.scope, id));
+    save();
+  }
+
+  /**
+   * Records that a built image has no name of its build any more, and that a spec may now use it.
+   */
+  synchronized void finishBuild(Pull build, String id, Instant at) {
+    Image image = images.get(id);
+    if (image != null) {
+      image.references.remove(build.reference);
+      image.lastPulled = at;
+      image.lastUsed = at;
+      image.unneededSince = null;
+    }
+    pulls.remove(build);
+    save();
+  }
+
+  /**
+   * Checks whether a scope has pulled or built an image, so that the name of that image is the
+   * scope's to change.
+   */
+  synchronized boolean isOf(ScopeId scope, String id) {
+    Image image = images.get(id);
+    return image != null && image.removable && image.permittedScopes.contains(scope.toString());
+  }
+
+  /**
    * Records that a pull is no longer running. This does nothing if the pull has {@linkplain
    * #succeeded succeeded}.
    *
@@ -585,7 +626,9 @@ public final class PulledImages {
           image.removable && inSpecs.isEmpty()
               ? Objects.requireNonNullElse(image.unneededSince, now)
               : null;
-      if (image.removable && report.superseded().containsAll(inSpecs)) {
+      // No node could pull an image that was never pushed.
+      boolean isOnlyCopy = inSpecs.stream().anyMatch(use -> BuiltImages.includes(use.image()));
+      if (image.removable && !isOnlyCopy && report.superseded().containsAll(inSpecs)) {
         found.add(
             new Spare(
                 id,

@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -64,6 +65,7 @@ public final class KernelNetworking implements ContainerNetworking {
   private final Object survey = new Object();
   private final Map<TaskId, Set<String>> used = new HashMap<>();
   private final Set<String> unused = new TreeSet<>();
+  private final Set<CompletableFuture<Void>> adopting = ConcurrentHashMap.newKeySet();
 
   /**
    * Creates the networking for the containers of one engine.
@@ -262,8 +264,16 @@ public final class KernelNetworking implements ContainerNetworking {
     ours.removeIf(name -> !name.startsWith(EngineNetworks.PREFIX));
     used.put(task, ours);
     if (pid > 0 && !ours.isEmpty()) {
-      Callbacks.thenAccept(node, present -> present.started(task, NetworkNamespace.ofProcess(pid)));
+      CompletableFuture<Void> taken =
+          node.thenCompose(present -> present.started(task, NetworkNamespace.ofProcess(pid)));
+      adopting.add(taken);
+      var _ = taken.whenComplete((_, _) -> adopting.remove(taken));
     }
+  }
+
+  /** Checks whether an adopted container still has the rules of the node's former process. */
+  public boolean isAdopting() {
+    return !adopting.isEmpty();
   }
 
   /**

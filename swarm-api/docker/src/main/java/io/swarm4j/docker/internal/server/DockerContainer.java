@@ -336,6 +336,7 @@ final class DockerContainer extends EngineTask
   private void obtainImage(TaskContext task) throws InterruptedException {
     image = server.retrying().get(() -> ensureImage(task), () -> !lifecycle.isAbandoned());
     pull = null;
+    writer().requireNoCopiedData();
     awaitPredecessors(() -> registry.gate().formerWriter(task), "writes to its volume");
     awaitPredecessors(() -> formerHolder(task), "holds its network");
   }

@@ -2,6 +2,7 @@ package io.swarm4j.docker.internal.server;
 
 import com.github.dockerjava.api.model.ContainerConfig;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.docker.internal.container.ContainerMounts;
@@ -9,6 +10,8 @@ import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.container.ListedContainer;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.ImageReference;
 import java.util.List;
@@ -55,6 +58,23 @@ record VolumeWriter(
         .flatMap(volumes -> volumes.keySet().stream())
         .map(FenceLabels::normalized)
         .collect(Collectors.toSet());
+  }
+
+  /**
+   * Fails the task if its image keeps data in a folder of which a confined compose file has made a
+   * read-only copy.
+   */
+  void requireNoCopiedData() {
+    for (String folder :
+        task.service().labels().getOrDefault(ComposeProject.COPIES_LABEL, "").lines().toList()) {
+      if (declared().stream().anyMatch(path -> (path + "/").startsWith(folder + "/"))) {
+        String text =
+            "the image keeps its data in "
+                + folder
+                + ", but the task would get a read-only copy of a folder there; mount a named volume instead, or add :ro if nothing writes there";
+        throw new TaskFailure(new Reason.StartFailed(text), text);
+      }
+    }
   }
 
   /** Returns a task's mounts of named volumes, with the names that they have at the engine. */

@@ -8,6 +8,7 @@ import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.docker.PullPolicy;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.internal.BuiltImages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -319,5 +320,26 @@ class PulledImagesTest {
 
   private String run(ScopeId scope, String image, String password) {
     return node.run(scope, image, password);
+  }
+
+  @Test
+  void aBuiltImageThatWasNeverPushedStaysWhileAnEarlierSpecNamesIt() {
+    String name = BuiltImages.repository(ACME, "web") + ":1";
+    PulledImages.Pull build = node.pulled.begin(name + "-building", ACME, true, null, now);
+    node.pulled.built(build, FIRST, List.of(name));
+    node.pulled.finishBuild(build, FIRST, now);
+    stub.load(name, FIRST);
+    run(ACME, name, null);
+    ImageUse byBuild = new ImageUse(ACME, FIRST);
+    ImageUse bySpec = new ImageUse(ACME, name);
+
+    assertThat(
+            node.pulled.judge(
+                new PulledImages.Report(Set.of(byBuild), Set.of(), Set.of(bySpec)), now))
+        .isEmpty();
+    assertThat(
+            node.pulled.judge(
+                new PulledImages.Report(Set.of(byBuild, bySpec), Set.of(), Set.of()), now))
+        .hasSize(1);
   }
 }

@@ -3,7 +3,9 @@ package io.swarm4j.engine.internal.routes;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.ScopePolicy;
+import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.model.internal.NameSuggestions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -23,7 +25,8 @@ final class PolicyText {
           "local-data",
           "await-removed-nodes",
           "check-images",
-          "allowed-prefixes");
+          "allowed-prefixes",
+          "unisolated-builds");
 
   private PolicyText() {}
 
@@ -47,6 +50,8 @@ final class PolicyText {
             case "await-removed-nodes" -> policy.withAwaitsRemovedNodes(flag(value, setting));
             case "check-images" -> policy.withChecksImages(flag(value, setting));
             case "allowed-prefixes" -> policy.withAllowedPrefixes(values);
+            case "unisolated-builds" ->
+                policy.withUnisolatedBuilds(value.isEmpty() ? null : limit(value, setting));
             default ->
                 throw invalid(
                     setting,
@@ -78,6 +83,14 @@ final class PolicyText {
     };
   }
 
+  private static Duration limit(String value, String setting) {
+    Duration limit = FailoverTiming.parse(value);
+    if (limit == null) {
+      throw invalid(setting, "the time limit of a build, such as 15m, or 0s to forbid builds");
+    }
+    return limit;
+  }
+
   private static ApiException invalid(String setting, String accepted) {
     return new ApiException(400, "invalid policy '" + setting + "': give " + accepted);
   }
@@ -98,6 +111,10 @@ final class PolicyText {
         "await-removed-nodes=" + Objects.toString(policy.awaitsRemovedNodes(), ""),
         "check-images=" + Objects.toString(policy.checksImages(), ""),
         "allowed-prefixes="
-            + String.join(",", policy.allowedPrefixes().stream().map(Object::toString).toList()));
+            + String.join(",", policy.allowedPrefixes().stream().map(Object::toString).toList()),
+        "unisolated-builds="
+            + (policy.unisolatedBuilds() == null
+                ? ""
+                : FailoverTiming.text(policy.unisolatedBuilds())));
   }
 }

@@ -20,7 +20,8 @@ class PolicyTextTest {
             "local-data=prefers",
             "await-removed-nodes=true",
             "check-images=true",
-            "allowed-prefixes=10.1.0.0/16, fd00:1::/64");
+            "allowed-prefixes=10.1.0.0/16, fd00:1::/64",
+            "unisolated-builds=15m");
 
     ScopePolicy policy = PolicyText.change(null, settings);
 

@@ -3,6 +3,7 @@ package io.swarm4j.node.internal.config;
 import io.swarm4j.Admission;
 import io.swarm4j.ImageResolver;
 import io.swarm4j.RuntimeFactory;
+import io.swarm4j.internal.ImageBuilders;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.security.CertificateIssuer;
@@ -32,7 +33,8 @@ public record NodeSettings(
     Duration electionTimeout,
     Time time,
     List<Integer> reservedPorts,
-    @Nullable Path fenceCommand) {
+    @Nullable Path fenceCommand,
+    ImageBuilders builders) {
 
   public NodeSettings {
     engineLabels = Map.copyOf(engineLabels);
@@ -69,6 +71,7 @@ public record NodeSettings(
         electionTimeout,
         time,
         reservedPorts,
-        fenceCommand);
+        fenceCommand,
+        builders);
   }
 }

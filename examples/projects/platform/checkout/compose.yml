@@ -1,0 +1,6 @@
+services:
+  web:
+    build: .
+    restart: always
+    env_file: preview.env
+    volumes: ["./site:/site:ro"]
