@@ -214,6 +214,9 @@ class ScopeWalkTest {
     shown.add(arguments.received());
     others.assertNothingIn(shown, key, method.toString());
     outcome = outcome.replace(key, key.isEmpty() ? "" : "KEY").replace(tenant.scope(), "TENANT");
+    outcome =
+        outcome.replaceFirst(
+            "-\\w{8} has not ", "-RUN has not "); // runOnce names its job at random.
     if (wrote) {
       signUp();
     }
