@@ -209,7 +209,7 @@ abstract class ScopeBuildsContract {
     assertThatThrownBy(cancelled::get).hasMessageContaining("is cancelled");
 
     allowBuilds(Duration.ofSeconds(5));
-    assertThatThrownBy(() -> build(acme, "web", "sleep 4711")).hasMessageContaining("limit of 5s");
+    assertThatThrownBy(() -> build(acme, "web", "sleep 4711")).hasMessageContaining("limit of 5 s");
 
     Polling.until("the end of both commands", () -> !sleeps());
   }

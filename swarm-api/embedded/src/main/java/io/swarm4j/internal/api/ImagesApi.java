@@ -36,6 +36,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -255,7 +256,9 @@ public record ImagesApi(Host host) implements SwarmImages {
             .findFirst()
             .orElseThrow(() -> new UnavailableException("the node has closed"));
     Duration limit = limit();
-    FutureTask<String> build = new FutureTask<>(() -> builder.build(request, output));
+    AtomicReference<String> last = new AtomicReference<>("");
+    FutureTask<String> build =
+        new FutureTask<>(() -> builder.build(request, output.andThen(last::set)));
     host.options()
         .time()
         .newThreads("swarm-" + host.options().name() + "-build")
@@ -274,7 +277,8 @@ public record ImagesApi(Host host) implements SwarmImages {
               + name
               + " is stopped, because it has exceeded the scope's limit of "
               + Durations.exact(limit)
-              + "; shorten it, or ask the operator to raise unisolatedBuilds");
+              + "; shorten it, or ask the operator to raise unisolatedBuilds. Its last output was: "
+              + last.get());
     } catch (ExecutionException failed) {
       throw failed.getCause() instanceof RuntimeException cause
           ? cause
