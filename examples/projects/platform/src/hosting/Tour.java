@@ -185,8 +185,7 @@ record Tour(Swarm swarm, String registry, Path checkout) {
   }
 
   private static void exec(Swarm acme, String command, ExecStreams streams) throws IOException {
-    var exit = acme.tasks().exec("db.1", List.of(command.split(" ")), streams);
-    if (exit.toCompletableFuture().join() != 0) {
+    if (acme.tasks().exec("db.1", List.of(command.split(" ")), streams, LIMIT) != 0) {
       throw new IOException(command + " has failed");
     }
   }

@@ -106,9 +106,9 @@ public interface Jobs {
    * @param spec the container, networks, mounts and placement of the task. Its mode, restart policy
    *     and job policy are replaced
    * @param timeout how long the run may take, including the pull of its image
-   * @return the exit code, which need not be 0, and up to 16 MiB of output
+   * @return the exit code, which need not be 0, and the output
    * @throws io.swarm4j.model.ConflictException if the task cannot start, exceeds the timeout, or
-   *     prints more than 16 MiB
+   *     prints more than a sixteenth of the heap
    * @throws io.swarm4j.model.UnavailableException if a part of the output is lost
    * @since 0.13.0
    */

@@ -177,7 +177,7 @@ public interface Tasks {
 
   /**
    * Runs a command in a task, waits for it to end, and returns its output. The command gets no
-   * input.
+   * input. It is killed if its output exceeds a sixteenth of the heap, or 512 MiB.
    *
    * @param task the id, name or unique id prefix of the task
    * @param command the executable and its arguments
@@ -186,12 +186,28 @@ public interface Tasks {
    * @throws io.swarm4j.model.NotFoundException if there is no such task
    * @throws io.swarm4j.model.ConflictException if the task is not running or its runtime rejects
    *     the command
-   * @throws io.swarm4j.model.UnavailableException if the node is unreachable or the timeout
-   *     expires. The message says if the command may still be running
+   * @throws io.swarm4j.model.UnavailableException if the node is unreachable, the output is too
+   *     large, or the timeout expires. The message says if the command may still be running
    * @throws io.swarm4j.model.PermissionDeniedException if the access policy or an admission hook
    *     does not allow the command
    */
   ExecResult exec(String task, List<String> command, Duration timeout);
+
+  /**
+   * Runs a command in a task with the given streams, and waits for it to end. Use this method for
+   * input, and for output of any size. It fails in the same ways as {@link #exec(String, List,
+   * Duration)}.
+   *
+   * @param task the id, name or unique id prefix of the task
+   * @param command the executable and its arguments
+   * @param streams the input and output of the command, which this method does not close
+   * @param timeout how long to wait before the command and its children are killed
+   * @return the exit code
+   * @since 0.13.0
+   */
+  default int exec(String task, List<String> command, ExecStreams streams, Duration timeout) {
+    throw new UnsupportedOperationException("exec");
+  }
 
   /**
    * Attaches streams to a running task. The streams receive the task's output from now on. They

@@ -79,6 +79,14 @@ class ExecTest {
                             return 0;
                           })
                       .command(
+                          "endless",
+                          (_, _, io) -> {
+                            byte[] block = new byte[100_000];
+                            while (true) {
+                              io.stdout().write(block);
+                            }
+                          })
+                      .command(
                           "wait",
                           (task, args, io) -> {
                             Thread.sleep(600_000);
@@ -309,5 +317,23 @@ class ExecTest {
         .failsWithin(LIMIT)
         .withThrowableThat()
         .withMessageContaining("does not fit into the heap");
+  }
+
+  @Test
+  void collectedOutputHasALimitWhoseErrorNamesTheStreamingForm() {
+    assertThatThrownBy(() -> swarm.tasks().exec(task.id().toString(), List.of("endless"), LIMIT))
+        .isInstanceOf(UnavailableException.class)
+        .hasMessageContainingAll("exceeds the limit", "ExecStreams");
+  }
+
+  @Test
+  void theBlockingFormPassesItsInputAndOutput() {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    ExecStreams streams =
+        new ExecStreams(new ByteArrayInputStream(new byte[] {0, -1, 7}), output, output);
+
+    assertThat(swarm.tasks().exec(task.id().toString(), List.of("cat"), streams, LIMIT)).isZero();
+
+    assertThat(output.toByteArray()).containsExactly(0, -1, 7);
   }
 }

@@ -9,7 +9,6 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.model.internal.AddressTexts;
 import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.network.endpoint.EndpointTable;
 import io.swarm4j.network.internal.BackendRelays;
@@ -310,12 +309,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
 
   private void inForce(long revision, List<ClosedPort> newProblems) {
     if (!newProblems.equals(problems)) {
-      newProblems.forEach(closed ->
-          LOG.warn(
-              "service {} is not reachable at {}: {}",
-              closed.service(),
-              AddressTexts.of(closed.address()),
-              closed.cause()));
+      ClosedRanges.describe(newProblems).forEach(line -> LOG.warn("{}", line));
       problems = newProblems;
     }
     if (!newProblems.isEmpty() && !retrying) {

@@ -24,14 +24,12 @@ final class UdpListener implements BoundSocket, Watcher {
   private static final Duration DEFAULT_IDLE = Duration.ofSeconds(60);
   private static final int MAX_FLOWS = 16_384;
   private static final int DATAGRAMS_PER_TURN = 64;
-  private static final int LARGEST_DATAGRAM = 65_535;
 
   private final ProxyLoop loop;
   private final InetSocketAddress requested;
   private final InetSocketAddress actual;
   private final PacketSocket socket;
   private final Watch watch;
-  private final ByteBuffer buffer = ByteBuffer.allocateDirect(LARGEST_DATAGRAM);
 
   /**
    * The flows by client address, starting with the flow whose client has been silent the longest.
@@ -128,6 +126,7 @@ final class UdpListener implements BoundSocket, Watcher {
 
   @Override
   public void ready(int ops) {
+    ByteBuffer buffer = loop.datagramBuffer();
     for (int i = 0; i < DATAGRAMS_PER_TURN; i++) {
       try {
         buffer.clear();
@@ -135,8 +134,7 @@ final class UdpListener implements BoundSocket, Watcher {
         if (client == null) {
           return;
         }
-        buffer.flip();
-        pass(client);
+        pass(client, buffer.flip());
       } catch (IOException e) {
         log.debug("A datagram on {} was lost: {}", actual, e.toString());
       }
@@ -147,7 +145,7 @@ final class UdpListener implements BoundSocket, Watcher {
    * Sends the received datagram to the backend of the client's flow. If the send fails because
    * nothing listens there, the next backend is tried.
    */
-  private void pass(InetSocketAddress client) {
+  private void pass(InetSocketAddress client, ByteBuffer buffer) {
     List<Backend> tried = List.of();
     while (true) {
       UdpFlow flow = flows.get(client);

@@ -7,6 +7,7 @@ import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.internal.InterruptibleCommand;
+import io.swarm4j.internal.CollectedOutput;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.internal.explain.TaskExplainer;
@@ -21,9 +22,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
 import io.swarm4j.stream.LogSource;
-import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -113,27 +112,21 @@ public record TasksApi(Host host) implements Tasks {
 
   @Override
   public ExecResult exec(String task, List<String> command, Duration timeout) {
-    UpdateCall.refuseBlocking();
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
-    ByteArrayOutputStream errors = new ByteArrayOutputStream();
-    ExecStreams streams = new ExecStreams(InputStream.nullInputStream(), output, errors);
-    try (Interaction run = exec(task, ExecSpec.builder().command(command).build(), streams)) {
-      int code = await(run, timeout);
-      return decode(code, output, errors);
-    }
+    CollectedOutput collected =
+        new CollectedOutput("call exec with ExecStreams that write to a file");
+    return collected.result(
+        run(task, ExecSpec.of(command).withStdin(false), collected.streams(), timeout));
   }
 
-  private static ExecResult decode(
-      int code, ByteArrayOutputStream output, ByteArrayOutputStream errors) {
-    try {
-      return new ExecResult(
-          code, output.toString(StandardCharsets.UTF_8), errors.toString(StandardCharsets.UTF_8));
-    } catch (OutOfMemoryError full) {
-      throw new UnavailableException(
-          "the command has exited with code "
-              + code
-              + ", but its output does not fit into the heap; pass ExecStreams that write to a file",
-          full);
+  @Override
+  public int exec(String task, List<String> command, ExecStreams streams, Duration timeout) {
+    return run(task, ExecSpec.of(command), streams, timeout);
+  }
+
+  private int run(String task, ExecSpec spec, ExecStreams streams, Duration timeout) {
+    UpdateCall.refuseBlocking();
+    try (Interaction run = exec(task, spec, streams)) {
+      return await(run, timeout);
     }
   }
 

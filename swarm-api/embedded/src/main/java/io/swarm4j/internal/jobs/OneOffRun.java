@@ -2,8 +2,10 @@ package io.swarm4j.internal.jobs;
 
 import io.swarm4j.ExecResult;
 import io.swarm4j.Services;
+import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.LogSink;
 import io.swarm4j.internal.Closeables;
+import io.swarm4j.internal.CollectedOutput;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.api.ServicesApi;
 import io.swarm4j.internal.api.TasksApi;
@@ -28,8 +30,8 @@ import io.swarm4j.stream.LogGap;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
 import io.swarm4j.time.internal.Callbacks;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -45,14 +47,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs one task as a job of its own, collects its output, and removes the job. */
 final class OneOffRun implements LogReceiver {
-  private static final int MAX_BYTES = 16 << 20;
+
   private static final int MAX_NAME = 54;
 
   /** How long the end of the log and the removal may take beyond the stop grace period. */
   private static final Duration CLEANUP = Duration.ofSeconds(30);
 
-  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
-  private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
+  private final CollectedOutput collected =
+      new CollectedOutput("let the task write to a volume, or create a job and follow its log");
+  private final ExecStreams streams = collected.streams();
   private final CompletableFuture<List<LogGap>> ended = new CompletableFuture<>();
 
   private OneOffRun() {}
@@ -181,20 +184,19 @@ final class OneOffRun implements LogReceiver {
               + ", but a part of its output is lost: "
               + gaps.getFirst().text());
     }
-    return new ExecResult(
-        code, output.toString(StandardCharsets.UTF_8), errors.toString(StandardCharsets.UTF_8));
+    return collected.result(code);
   }
 
   @Override
   public void entry(LogEntry entry) {
-    if (output.size() + errors.size() + entry.bytes().length >= MAX_BYTES) {
-      ended.completeExceptionally(
-          new ConflictException(
-              "the task is stopped, because it has printed more than 16 MiB; let it write to a volume, or create a job and follow its log"));
-    } else {
-      ByteArrayOutputStream stream = entry.stream() == LogSink.Stream.STDERR ? errors : output;
-      stream.writeBytes(entry.bytes());
+    OutputStream stream =
+        entry.stream() == LogSink.Stream.STDERR ? streams.stderr() : streams.stdout();
+    try {
+      stream.write(entry.bytes());
       stream.write('\n');
+    } catch (IOException full) {
+      ended.completeExceptionally(
+          new ConflictException("the task is stopped because of its output: " + full.getMessage()));
     }
   }
 
