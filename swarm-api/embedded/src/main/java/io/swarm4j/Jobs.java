@@ -106,7 +106,8 @@ public interface Jobs {
    * @param spec the container, networks, mounts and placement of the task. Its mode, restart policy
    *     and job policy are replaced
    * @param timeout how long the run may take, including the pull of its image
-   * @return the exit code, which need not be 0, and the output
+   * @return the exit code, which need not be 0, and the task's log, in which each line ends with a
+   *     line feed
    * @throws io.swarm4j.model.ConflictException if the task cannot start, exceeds the timeout, or
    *     prints more than a sixteenth of the heap
    * @throws io.swarm4j.model.UnavailableException if a part of the output is lost

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.entry;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ScopeQuota;
@@ -150,6 +151,36 @@ class ConfinedFilesTest {
         .extracting(Mount::type)
         .containsExactly(Mount.MountType.TMPFS);
     assertThat(acme.tasks().get("shop_web.1").id()).isNotEqualTo(first);
+  }
+
+  @Test
+  void aRollbackRestoresTheMountedFilesOfItsRelease() throws IOException {
+    String file = "services: {web: {image: web, volumes: ['./app.sh:/app.sh']}}";
+    write("app.sh", "works");
+    deploy(file);
+    write("app.sh", "broken");
+    deploy(file);
+
+    acme.services().rollback("shop_web");
+
+    String config = container("shop_web").configs().getFirst().config();
+    assertThat(acme.configs().get(config).spec().data()).isEqualTo(Payload.of("works"));
+  }
+
+  @Test
+  void copiesGoWithTheLastSpecThatHasThem() throws IOException {
+    write("site/index.html", "page");
+    write("site/same.html", "page");
+    for (int n = 1; n <= 30; n++) {
+      Path bundle = write("site/app-" + n + ".js", "release " + n);
+      deploy("services: {web: {image: web, volumes: ['./site:/srv']}}");
+      acme.services().awaitConverged("shop_web", SimSwarm.LONG);
+      Files.delete(bundle);
+    }
+
+    assertThat(acme.configs().list()).hasSizeLessThan(15);
+    acme.services().rollback("shop_web");
+    acme.services().awaitConverged("shop_web", SimSwarm.LONG);
   }
 
   @ParameterizedTest

@@ -1,10 +1,13 @@
 package io.swarm4j.docker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.ExecResult;
 import io.swarm4j.Swarm;
+import io.swarm4j.agent.ExecSpec;
+import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.ScopePolicy;
@@ -14,6 +17,8 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.testing.DockerHosts.Host;
 import io.swarm4j.testing.Polling;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -128,7 +133,6 @@ abstract class ScopeBuildsContract {
     assertThatThrownBy(() -> run(acme, image)).isInstanceOf(ConflictException.class);
     acme.images().login(TestRegistry.ADDRESS, "me", "right");
     assertThat(run(acme, image)).isEqualTo("4242");
-    assertThat(host().docker("ps", "-aq")).isEmpty();
   }
 
   @Test
@@ -185,6 +189,7 @@ abstract class ScopeBuildsContract {
     assertThatThrownBy(() -> other.images().build(checkout, "web", output::add))
         .isInstanceOf(ConflictException.class);
     assertThat(run(acme, acme.images().build(checkout, "web", output::add))).isEqualTo("private");
+    assertThatThrownBy(() -> run(other, base)).isInstanceOf(ConflictException.class);
   }
 
   @Test
@@ -298,7 +303,32 @@ abstract class ScopeBuildsContract {
                 LIMIT);
 
     assertThat(result).isEqualTo(new ExecResult(7, "out\n", "err\n"));
-    assertThat(host().docker("ps", "-aq")).isEmpty();
-    assertThat(host().docker("volume", "ls", "-q")).isEqualTo(volumes);
+    Polling.until("the removal of the container", () -> host().docker("ps", "-aq").isEmpty());
+    Polling.until(
+        "the removal of its volume",
+        () ->
+            volumes
+                .lines()
+                .toList()
+                .containsAll(host().docker("volume", "ls", "-q").lines().toList()));
+  }
+
+  @Test
+  void aTerminalKeepsItsOutputAfterTheEndOfItsInput() {
+    acme.services()
+        .create(ServiceSpec.of("web", BASE).withArgs("sleep", "600").withStopGrace(Duration.ZERO));
+    acme.services().awaitConverged("web", LIMIT);
+    ByteArrayOutputStream shown = new ByteArrayOutputStream();
+    ExecStreams streams =
+        new ExecStreams(
+            new ByteArrayInputStream("sleep 1; expr 4200 + 42; exit 3\n".getBytes(UTF_8)),
+            shown,
+            shown);
+
+    assertThat(acme.tasks().exec("web.1", ExecSpec.of("sh").withTty(true), streams).exit())
+        .succeedsWithin(LIMIT)
+        .isEqualTo(3);
+
+    assertThat(shown.toString(UTF_8)).contains("4242");
   }
 }

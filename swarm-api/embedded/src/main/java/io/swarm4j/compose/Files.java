@@ -51,7 +51,9 @@ final class Files {
     }
     try {
       if (path.equals("~") || path.startsWith("~/") || path.startsWith("~" + File.separator)) {
-        String home = variables.getOrDefault("HOME", variables.get("USERPROFILE"));
+        // A confined file has no home, so the path leads out of its folder.
+        String home =
+            root == null ? variables.getOrDefault("HOME", variables.get("USERPROFILE")) : "~";
         if (home == null) {
           throw new IllegalArgumentException(
               "begins with ~ but the variable HOME is not set; set HOME (or USERPROFILE on Windows), or write an absolute path");

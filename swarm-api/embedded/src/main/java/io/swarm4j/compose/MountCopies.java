@@ -14,20 +14,19 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.ComposeProject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
  * Replaces the bind mounts of a confined file with configs, so that the mounted files reach a task
  * on any node. A folder also becomes a read-only tmpfs, which hides the image's files there as the
- * bind mount would.
+ * bind mount would. A config is named after its content, so that a rollback restores the files of
+ * its release.
  */
 final class MountCopies {
   private static final int MAX_FILES = 500;
@@ -43,7 +42,7 @@ final class MountCopies {
   private long bytes;
 
   List<ConfigSpec> configs() {
-    return List.copyOf(configs.values());
+    return configs.values().stream().distinct().toList();
   }
 
   /**
@@ -156,16 +155,13 @@ final class MountCopies {
       throw tooLarge();
     }
     String stack = reading.options().stackName();
-    Path relative = reading.options().confinedTo().orElseThrow().relativize(file);
-    String hash =
-        UUID.nameUUIDFromBytes((stack + "/" + relative).getBytes(StandardCharsets.UTF_8))
-            .toString()
-            .replace("-", "");
+    boolean empty = content.length == 0;
+    Payload data = empty ? EMPTY : new Payload(content);
     return new ConfigSpec(
-        stack.substring(0, Math.min(stack.length(), 26)) + "_file-" + hash,
+        ComposeProject.copyName(stack, data, empty),
         Map.of(Stack.NAMESPACE_LABEL, stack),
-        content.length == 0 ? EMPTY : new Payload(content),
-        content.length == 0);
+        data,
+        empty);
   }
 
   private static IllegalArgumentException tooLarge() {

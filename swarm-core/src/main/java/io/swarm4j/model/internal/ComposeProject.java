@@ -1,8 +1,10 @@
 package io.swarm4j.model.internal;
 
+import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.Dependency;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.MountBuilder;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.Quota;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceSpec;
@@ -10,7 +12,10 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -29,6 +34,8 @@ public final class ComposeProject {
    * writable.
    */
   public static final String COPIES_LABEL = "io.swarm4j.compose.copies";
+
+  private static final String COPY = "_file-";
 
   /**
    * The service label that enables Docker Compose semantics. Its value is one of the {@code
@@ -169,5 +176,24 @@ public final class ComposeProject {
         && mount.source() != null
         && !mount.source().isEmpty()
         && !mount.labels().containsKey(Quota.NAMESPACE);
+  }
+
+  /**
+   * Returns the name of the config that is a stack's copy of a mounted file. The name follows from
+   * the config's content.
+   */
+  public static String copyName(String stack, Payload data, boolean templated) {
+    String content = stack + "/" + templated + "/" + HexFormat.of().formatHex(data.bytes());
+    return stack.substring(0, Math.min(stack.length(), 26))
+        + COPY
+        + UUID.nameUUIDFromBytes(content.getBytes(StandardCharsets.UTF_8))
+            .toString()
+            .replace("-", "");
+  }
+
+  /** Checks whether a config is a stack's copy of a mounted file. */
+  public static boolean isCopy(String stack, ConfigSpec config) {
+    return config.name().contains(COPY)
+        && config.name().equals(copyName(stack, config.data(), config.templated()));
   }
 }

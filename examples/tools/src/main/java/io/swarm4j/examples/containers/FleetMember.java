@@ -30,7 +30,7 @@ final class FleetMember implements AutoCloseable {
       swarm.services().apply(ServiceSpec.of("lookup", "localhost/shop/postgres")
           .withMode(new io.swarm4j.model.ServiceMode.Global()).withNetwork("back").withEnv("RES_OPTIONS", "timeout:1 attempts:2")
           .withContainer(it -> it.withCommand(List.of("sh", "-c",
-              "trap exit INT; while sleep 0.2; do case $(psql -h hello -p 80 2>&1) in *translate*) date;; esac; done"))));
+              "trap exit INT; while sleep 0.2; do begun=$(date +%T); case $(psql -h hello -p 80 2>&1) in *translate*) echo $begun to $(date +%T);; esac; done"))));
       swarm.services().awaitConverged("lookup", LIMIT);
       """;
   private static final String COMMANDS =

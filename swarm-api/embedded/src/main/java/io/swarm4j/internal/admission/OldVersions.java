@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * version is used while any stored spec of a service refers to it, or while a task that has not
  * ended has it.
  */
-final class OldVersions {
+public final class OldVersions {
   private static final int KEPT = 10;
 
   private final Transaction tx;
@@ -82,16 +82,7 @@ final class OldVersions {
   private static Set<PayloadVersion> used(State scope, PayloadVersion name) {
     Set<PayloadVersion> used = new HashSet<>();
     for (Service service : scope.services()) {
-      List<PayloadVersion> referred =
-          Stream.concat(
-                  Stream.of(service.spec()),
-                  service.history().stream().map(Service.SpecRevision::spec))
-              .flatMap(spec -> spec.task().container().payloads().stream())
-              .distinct()
-              .flatMap(reference -> Stream.ofNullable(VersionedNames.payload(scope, reference)))
-              .map(VersionedPayload::which)
-              .filter(name::isVersionOf)
-              .toList();
+      List<PayloadVersion> referred = referredTo(scope, service).filter(name::isVersionOf).toList();
       used.addAll(referred);
       if (!referred.isEmpty()) {
         scope.tasksOf(service.id()).stream()
@@ -101,6 +92,16 @@ final class OldVersions {
       }
     }
     return used;
+  }
+
+  /** Returns the versions to which the current and the earlier specs of a service refer. */
+  public static Stream<PayloadVersion> referredTo(State scope, Service service) {
+    return Stream.concat(
+            Stream.of(service.spec()), service.history().stream().map(Service.SpecRevision::spec))
+        .flatMap(spec -> spec.task().container().payloads().stream())
+        .distinct()
+        .flatMap(reference -> Stream.ofNullable(VersionedNames.payload(scope, reference)))
+        .map(VersionedPayload::which);
   }
 
   private static PayloadVersion which(StoreObject payload) {

@@ -10,6 +10,7 @@ import io.swarm4j.internal.FormerEngineLabels;
 import io.swarm4j.internal.admission.AdmissionRun;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.NetworkSurroundings;
+import io.swarm4j.internal.admission.OldVersions;
 import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Config;
@@ -111,6 +112,9 @@ final class StackDeployment {
     }
     if (!faults.isEmpty()) {
       throw onlyQuotas ? new QuotaExceededException(faults) : new InvalidSpecException(faults);
+    }
+    if (stack.project().confinement() != null) {
+      deleteUnusedCopies();
     }
     return new Deployment(
         List.copyOf(created),
@@ -353,6 +357,26 @@ final class StackDeployment {
         tx.put(service.withRemoved(tx.now()));
         removed.add("service " + service.name());
       }
+    }
+  }
+
+  /** Deletes the stack's copies of mounted files to which no current or earlier spec refers. */
+  private void deleteUnusedCopies() {
+    Set<String> kept = stack.configs().stream().map(ConfigSpec::name).collect(Collectors.toSet());
+    List<Config> former =
+        tx.configs().stream()
+            .filter(config ->
+                StackRemoval.owns(stack.name(), config) && !kept.contains(config.spec().name()))
+            .filter(config -> ComposeProject.isCopy(stack.name(), config.spec()))
+            .toList();
+    if (!former.isEmpty()) {
+      Set<PayloadVersion> used =
+          tx.services().stream()
+              .flatMap(service -> OldVersions.referredTo(tx, service))
+              .collect(Collectors.toSet());
+      former.stream()
+          .filter(copy -> !used.contains(copy.which()))
+          .forEach(copy -> tx.delete(copy.id()));
     }
   }
 }

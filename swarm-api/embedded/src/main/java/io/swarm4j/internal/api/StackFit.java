@@ -176,8 +176,10 @@ final class StackFit {
 
   private void judgeBuild(ServiceSpec spec, ComposeFault report) {
     Project.Image image = given.project().images().get(spec.name());
+    // The reader has already reported the faulty build section of a confined file.
     if (image == null
-        || ((builds() || given.project().confinement() != null) && image.build() != null)) {
+        || given.project().confinement() != null
+        || (builds() && image.build() != null)) {
       return;
     }
     String cause =

@@ -53,6 +53,8 @@ final class LoggedFailure extends Exception {
   }
 
   @Override
+  @SuppressWarnings(
+      "OverrideThrowableToString") // The message already begins with the original's class.
   public String toString() {
     return Objects.requireNonNull(getMessage());
   }

@@ -1,6 +1,7 @@
 package io.swarm4j.docker.internal.client;
 
 import io.swarm4j.agent.ExecStreams;
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -22,6 +23,7 @@ public final class HijackedStream implements AutoCloseable {
   private static final int HEADER_BYTES = 8;
   private static final int CHUNK_BYTES = 8 * 1024;
   private static final int STDERR = 2;
+  private static final byte CTRL_D = 4;
   private static final int MAX_ERROR_BYTES = 16 * 1024;
   private static final Map<String, String> UPGRADE =
       Map.of("Content-Type", "application/json", "Connection", "Upgrade", "Upgrade", "tcp");
@@ -83,10 +85,14 @@ public final class HijackedStream implements AutoCloseable {
    * Copies the input to the engine and then signals the end of the input. If the input fails or the
    * connection is closed first, copying stops without that signal.
    */
-  public void send(InputStream input) {
+  public void send(InputStream input, boolean terminal) {
     try {
       copy(input);
-      connection.sendingSide().close();
+      if (terminal) { // The engine would end a terminal's output together with its input.
+        copy(new ByteArrayInputStream(new byte[] {CTRL_D}));
+      } else {
+        connection.sendingSide().close();
+      }
     } catch (IOException ended) {
       LOG.trace("the stream was closed before all standard input was sent", ended);
     }

@@ -172,7 +172,7 @@ final class EngineCommand implements Interaction {
         resizeNow(created, spec.size());
       }
       if (spec.stdin()) {
-        work.execute(() -> hijacked.send(streams.stdin()));
+        work.execute(() -> hijacked.send(streams.stdin(), spec.tty()));
       }
       hijacked.receive(spec.tty(), new ExecStreams(streams.stdin(), out, streams.stderr()));
       out.flush();

@@ -137,13 +137,24 @@ public final class EngineImages {
    * @throws TaskFailure if the pull fails, or if the node's policy forbids it
    */
   void pull(ServiceSpec service, Consumer<Reason> progress) throws InterruptedException {
-    String image = service.task().container().image();
     if (policy == PullPolicy.NEVER) {
-      throw failure(image, "the pull policy of the node is NEVER", null);
+      throw failure(
+          service.task().container().image(), "the pull policy of the node is NEVER", null);
     }
+    pull(service, null, progress);
+  }
+
+  /** Pulls the image of a spec for a scope, and records the pull like that of a task. */
+  void pull(ServiceSpec service, @Nullable ScopeId scope, Consumer<Reason> progress)
+      throws InterruptedException {
+    String image = service.task().container().image();
     pulled.preparing().readLock().lockInterruptibly();
     try {
-      pullAndRecord(service, null, image, sought(image), progress, cancel -> {}, false);
+      pullAndRecord(service, scope, image, sought(image), progress, cancel -> {}, false);
+      if (scope != null) {
+        sought(image)
+            .ifPresent(found -> pulled.used(new ImageUse(scope, image), id(found), time.now()));
+      }
     } finally {
       pulled.preparing().readLock().unlock();
     }

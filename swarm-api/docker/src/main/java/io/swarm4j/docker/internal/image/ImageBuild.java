@@ -65,18 +65,26 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
    *
    * @param platform the platform to build for, or an empty string for that of the engine
    * @param secrets returns the content of the secret that has a given name in the swarm
+   * @param logins the only logins that the build may use, or null for those of the node's user
+   * @param tenant pulls the base images of a tenant's build, or is null for any other build
    */
   public record Request(
       String tag,
       Project.Build section,
       String platform,
       Function<String, Payload> secrets,
-      @Nullable List<AuthConfig> logins) {
+      @Nullable List<AuthConfig> logins,
+      @Nullable BasePull tenant) {
     /** Creates a request that uses the logins of the node's user. */
     public Request(
         String tag, Project.Build section, String platform, Function<String, Payload> secrets) {
-      this(tag, section, platform, secrets, null);
+      this(tag, section, platform, secrets, null, null);
     }
+  }
+
+  /** Pulls a base image, and records who may run it. */
+  public interface BasePull {
+    void pull(String image) throws InterruptedException;
   }
 
   /**
@@ -94,7 +102,7 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
       throw failure(
           request.tag(),
           FileErrors.reason(unreadable, Path.of(request.section().context()))
-              + "; correct the service's build section");
+              + "; correct the folder or the build section");
     }
   }
 
@@ -161,7 +169,11 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
       throws IOException, InterruptedException {
     Project.Build build = request.section();
     String context = build.context();
+    BasePull tenant = request.tenant();
     try (Closeables resources = new Closeables()) {
+      if (tenant != null) {
+        pullBases(images, tenant, file, build);
+      }
       BuildImageCmd command = engine.calls().buildImageCmd();
       if (Dockerfile.isRemote(build)) {
         command
@@ -176,16 +188,43 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
         command
             .withTarInputStream(resources.own(Files.newInputStream(archive)))
             .withDockerfilePath(dockerfile)
-            .withBuildAuthConfigs(logins(images, file, request));
+            .withBuildAuthConfigs(
+                tenant == null ? logins(images, file, request) : new AuthConfigurations());
       }
       for (String name : file.platformArguments()) {
         command.withBuildArg(name, platformArgument(name, request.platform(), engine));
       }
       configure(command.withTags(Set.of(request.tag())), build, request.platform());
-      resources.own(command.exec(this)).await();
+      resources.own(command.withPull(build.pull() && tenant == null).exec(this)).await();
     } catch (RuntimeException refused) {
       end(null, EngineFailures.text(refused));
     }
+  }
+
+  /**
+   * Pulls a tenant's base images in place of the classic builder, which would leave private ones on
+   * the engine for every tenant to run. An image that cannot be pulled may belong to a stage that
+   * the build skips.
+   */
+  private void pullBases(EngineImages images, BasePull tenant, Dockerfile file, Project.Build build)
+      throws InterruptedException {
+    for (String base : basesToPull(images, file, build)) {
+      try {
+        tenant.pull(base);
+      } catch (TaskFailure failed) {
+        if (images.find(base).isPresent()) {
+          throw failed;
+        }
+        note(String.valueOf(failed.getMessage()));
+      }
+    }
+  }
+
+  private static List<String> basesToPull(
+      EngineImages images, Dockerfile file, Project.Build build) {
+    return file.images(build.args()).stream()
+        .filter(base -> build.pull() || images.find(base).isEmpty())
+        .toList();
   }
 
   /** Returns the value that BuildKit gives to an argument such as {@code TARGETARCH}. */
@@ -234,8 +273,7 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
 
   /** Returns the node's logins for the base images that a build has to pull. */
   static List<AuthConfig> loginsOfNode(EngineImages images, Dockerfile file, Project.Build build) {
-    return file.images(build.args()).stream()
-        .filter(base -> build.pull() || images.find(base).isEmpty())
+    return basesToPull(images, file, build).stream()
         .flatMap(base -> images.loginsOfNode(base).stream())
         .toList();
   }

@@ -385,8 +385,9 @@ public final class PulledImages {
   }
 
   /**
-   * Records the result of a build for a scope, before the image gets its further names. Until
-   * {@link #finishBuild}, the engine's events about those names do not count as an operator's.
+   * Records the result of a build for a scope, before the image gets its further names. The first
+   * name is the one for specs. Until {@link #finishBuild}, the engine's events about those names do
+   * not count as an operator's.
    */
   synchronized void built(Pull build, String id, List<String> names) {
     Image image = images.computeIfAbsent(id, _ -> new Image());
@@ -395,7 +396,8 @@ public final class PulledImages {
     image.references.add(build.reference);
     names.forEach(name -> image.references.add(normalized(name)));
     Stream.ofNullable(build.scope).forEach(scope -> image.permittedScopes.add(scope.toString()));
-    image.uses.add(new ImageUse(build.scope, id));
+    // A spec can name the image long before a task runs it.
+    image.uses.add(new ImageUse(build.scope, names.getFirst()));
     save();
   }
 

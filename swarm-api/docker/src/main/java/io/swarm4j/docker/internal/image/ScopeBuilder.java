@@ -11,6 +11,7 @@ import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.ImageReference;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.time.Chance;
@@ -71,7 +72,12 @@ public record ScopeBuilder(
           engine,
           images,
           new ImageBuild.Request(
-              building, labelled(request), request.platform(), request.secrets(), logins(request)),
+              building,
+              labelled(request),
+              request.platform(),
+              request.secrets(),
+              logins(request),
+              request.scope() == null ? null : base -> pullBase(request, base)),
           output);
       id = ImageStore.Image.of(store.find(building).orElseThrow()).id();
       String local = request.repository() + ":" + id.replace("sha256:", "").substring(0, 32);
@@ -188,17 +194,30 @@ public record ScopeBuilder(
     engine.calls().tagImageCmd(id, reference.repository(), reference.tag()).exec();
   }
 
+  private void pullBase(Request request, String base) throws InterruptedException {
+    ServiceSpec spec =
+        ServiceSpec.of("base", base)
+            .withRegistryLogin(loginFor(request, base))
+            .withContainer(container ->
+                container.withPlatform(request.platform().isEmpty() ? null : request.platform()));
+    images.pull(spec, request.scope(), _ -> {});
+  }
+
+  private static @Nullable Payload loginFor(Request request, String image) {
+    return request.logins().entrySet().stream()
+        .filter(login -> new ImageReference(image).isInRegistry(login.getKey()))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse(null);
+  }
+
   /** Pushes an image under a name that it has only meanwhile, and returns the digest. */
   private String push(Request request, String id, String name, Consumer<String> output)
       throws InterruptedException {
-    Payload ofScope =
-        request.logins().entrySet().stream()
-            .filter(login -> new ImageReference(name).isInRegistry(login.getKey()))
-            .map(Map.Entry::getValue)
-            .findFirst()
-            .orElse(null);
     AuthConfig login =
-        images.login(name, ofScope, request.scope() == null).orElseGet(AuthConfig::new);
+        images
+            .login(name, loginFor(request, name), request.scope() == null)
+            .orElseGet(AuthConfig::new);
     ImageStore store = new ImageStore(engine);
     ImagePush.Turn turn = ImagePush.awaitTurn(name);
     try (turn) {

@@ -323,23 +323,14 @@ class PulledImagesTest {
   }
 
   @Test
-  void aBuiltImageThatWasNeverPushedStaysWhileAnEarlierSpecNamesIt() {
+  void aBuiltImageThatWasNeverPushedOrRunStaysWhileAnySpecNamesIt() {
     String name = BuiltImages.repository(ACME, "web") + ":1";
     PulledImages.Pull build = node.pulled.begin(name + "-building", ACME, true, null, now);
     node.pulled.built(build, FIRST, List.of(name));
     node.pulled.finishBuild(build, FIRST, now);
-    stub.load(name, FIRST);
-    run(ACME, name, null);
-    ImageUse byBuild = new ImageUse(ACME, FIRST);
-    ImageUse bySpec = new ImageUse(ACME, name);
+    Set<ImageUse> use = Set.of(new ImageUse(ACME, name));
 
-    assertThat(
-            node.pulled.judge(
-                new PulledImages.Report(Set.of(byBuild), Set.of(), Set.of(bySpec)), now))
-        .isEmpty();
-    assertThat(
-            node.pulled.judge(
-                new PulledImages.Report(Set.of(byBuild, bySpec), Set.of(), Set.of()), now))
-        .hasSize(1);
+    assertThat(node.pulled.judge(new PulledImages.Report(Set.of(), Set.of(), use), now)).isEmpty();
+    assertThat(node.pulled.judge(new PulledImages.Report(use, Set.of(), Set.of()), now)).hasSize(1);
   }
 }
