@@ -74,6 +74,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -838,7 +839,12 @@ public final class DockerRuntime implements Runtime {
       try {
         DockerRuntime runtime = new DockerRuntime(this, tools);
         ImageBuilders.offer(
-            new ScopeBuilder(engine, tools.images(), time, () -> !tools.isClosed()));
+            new ScopeBuilder(
+                engine,
+                tools.images(),
+                time,
+                () -> !tools.isClosed(),
+                ConcurrentHashMap.newKeySet()));
         return runtime;
       } catch (RuntimeException failure) {
         tools.close();

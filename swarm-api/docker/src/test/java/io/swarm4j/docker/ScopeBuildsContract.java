@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,7 +51,7 @@ abstract class ScopeBuildsContract {
 
   @TempDir Path folder;
   @TempDir Path checkout;
-  @AutoClose private TestRegistry registry;
+  private TestRegistry registry;
   @AutoClose private Swarm swarm;
   private Swarm acme;
   private Swarm other;
@@ -74,6 +75,11 @@ abstract class ScopeBuildsContract {
     other = swarm.scopes().create("other", ScopeQuota.NONE);
     allowBuilds(LIMIT);
     acme.images().login(TestRegistry.ADDRESS, "me", "right");
+  }
+
+  @AfterEach
+  void stopRegistry() {
+    registry.close();
   }
 
   private void allowBuilds(Duration limit) {

@@ -22,7 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,7 @@ abstract class TenantImagesContract {
       Payload.of("{\"username\": \"me\", \"password\": \"right\"}");
 
   @TempDir Path folder;
-  @AutoClose private TestRegistry registry;
+  private TestRegistry registry;
   private int services;
 
   abstract Host host();
@@ -52,6 +52,11 @@ abstract class TenantImagesContract {
   @BeforeEach
   void startRegistry() throws IOException {
     registry = new TestRegistry(host(), folder);
+  }
+
+  @AfterEach
+  void stopRegistry() {
+    registry.close();
   }
 
   /**

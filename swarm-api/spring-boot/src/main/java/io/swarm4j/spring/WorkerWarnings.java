@@ -4,6 +4,7 @@ import io.swarm4j.Lease;
 import io.swarm4j.Workers;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -39,13 +40,14 @@ final class WorkerWarnings {
       Class<?> type = annotation.annotationType();
       if (type.getSimpleName().equals("Singleton") && WorkerMethod.annotations(method).isEmpty()) {
         String text =
-            "%s.%s of bean '%s' never runs, because its annotation is %s; import %s instead"
-                .formatted(
-                    method.getDeclaringClass().getSimpleName(),
-                    method.getName(),
-                    bean,
-                    type.getName(),
-                    Singleton.class.getName());
+            String.format(
+                Locale.ROOT,
+                "%s.%s of bean '%s' never runs, because its annotation is %s; import %s instead",
+                method.getDeclaringClass().getSimpleName(),
+                method.getName(),
+                bean,
+                type.getName(),
+                Singleton.class.getName());
         if (takesLease) {
           throw new BeanInitializationException(text);
         }

@@ -43,7 +43,10 @@ final class ServiceFrontends {
   /** The tasks behind the published ports. */
   private final List<Task> published;
 
-  /** The nodes with a task that has started but is not running yet. They open its host ports. */
+  /**
+   * The nodes with a task that has started but is not running yet. They open its host ports, unless
+   * the task has no network of the swarm, in which case its engine does.
+   */
   private final List<NodeId> starting;
 
   private final List<ServiceFrontend> found = new ArrayList<>();
@@ -60,7 +63,11 @@ final class ServiceFrontends {
                 .filter(task -> awaitsHealth(task) && !service.withholdsTraffic(task))
                 .toList()
             : serving;
-    this.starting = tasks.stream().filter(ServiceFrontends::hasStarted).map(Task::nodeId).toList();
+    this.starting =
+        tasks.stream()
+            .filter(task -> hasStarted(task) && !task.attachments().isEmpty())
+            .map(Task::nodeId)
+            .toList();
   }
 
   static List<ServiceFrontend> of(

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -41,16 +42,22 @@ record Buildx(List<String> program, EngineAddress engine) {
   /**
    * Returns buildx if it is installed, as a plugin of the docker CLI or on the {@code PATH}, and
    * works with the engine. {@code DOCKER_BUILDKIT=0} disables buildx, as it does for Compose.
+   *
+   * @param working the programs that have worked with the engine, to which this method adds its
+   *     result
    */
-  static Optional<Buildx> find(EngineAddress engine) {
+  static Optional<Buildx> find(EngineAddress engine, Set<Buildx> working) {
     String enabled = System.getProperty("DOCKER_BUILDKIT", System.getenv("DOCKER_BUILDKIT"));
     if (enabled != null && enabled.matches("(?i)0|false")) {
       return Optional.empty();
     }
-    return Stream.of(List.of("docker", "buildx"), List.of("docker-buildx"))
-        .map(program -> new Buildx(program, engine))
-        .filter(Buildx::works)
-        .findFirst();
+    Optional<Buildx> found =
+        Stream.of(List.of("docker", "buildx"), List.of("docker-buildx"))
+            .map(program -> new Buildx(program, engine))
+            .filter(buildx -> working.contains(buildx) || buildx.works())
+            .findFirst();
+    found.ifPresent(working::add);
+    return found;
   }
 
   private boolean works() {

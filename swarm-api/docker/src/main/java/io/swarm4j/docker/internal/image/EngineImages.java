@@ -31,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -56,6 +58,12 @@ public final class EngineImages {
 
   /** How long the removal of an image waits for tasks that are looking up their images. */
   private static final Duration MAX_LOCK_WAIT = Duration.ofSeconds(2);
+
+  /**
+   * The programs that have built for this engine. Asking buildx again would take as long as a
+   * cached build.
+   */
+  final Set<Buildx> workingBuildx = ConcurrentHashMap.newKeySet();
 
   private final EngineConnection engine;
   private final ImageStore store;

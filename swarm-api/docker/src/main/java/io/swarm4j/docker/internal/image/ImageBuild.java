@@ -130,7 +130,8 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
     }
     // BuildKit would take an id for a name, and look it up in a registry.
     boolean namesId = file.images(arguments).stream().anyMatch(IMAGE_ID.asMatchPredicate());
-    Optional<Buildx> buildx = namesId ? Optional.empty() : Buildx.find(engine.address());
+    Optional<Buildx> buildx =
+        namesId ? Optional.empty() : Buildx.find(engine.address(), images.workingBuildx);
     Optional<String> syntax =
         hasContexts ? Optional.of("additional_contexts") : file.buildKitSyntax(arguments);
     if (buildx.isEmpty()) {

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -34,9 +35,15 @@ import org.jspecify.annotations.Nullable;
  * <p>An engine can push only a name that it has, so the image briefly gets the pushed name. A
  * tenant first pushes a tag that is derived from its scope's id. It gets the requested tag only
  * after that has shown that it may write to the repository.
+ *
+ * @param proved the derived tags that have been pushed. This set must be thread-safe
  */
 public record ScopeBuilder(
-    EngineConnection engine, EngineImages images, Time time, BooleanSupplier open)
+    EngineConnection engine,
+    EngineImages images,
+    Time time,
+    BooleanSupplier open,
+    Set<String> proved)
     implements ImageBuilder {
   private static final long MAX_CONTEXT_BYTES = 1L << 30;
 
@@ -87,6 +94,9 @@ public record ScopeBuilder(
       String digest = "";
       for (String each : pushed) {
         digest = push(request, id, each, output);
+        if (!each.equals(pushed.getLast())) {
+          proved.add(each);
+        }
       }
       return pushed.isEmpty() ? local : request.pushTo() + "@" + digest;
     } catch (TaskFailure failed) {
@@ -179,14 +189,15 @@ public record ScopeBuilder(
     return all;
   }
 
-  private static List<String> pushedNames(Request request) {
+  private List<String> pushedNames(Request request) {
     if (request.pushTo().isEmpty()) {
       return List.of();
     }
     ImageReference wanted = new ImageReference(request.pushTo());
-    return request.scope() == null
+    String proof = wanted.repository() + ":swarm4j-" + request.scope();
+    return request.scope() == null || proved.contains(proof)
         ? List.of(wanted.tagged())
-        : List.of(wanted.repository() + ":swarm4j-" + request.scope(), wanted.tagged());
+        : List.of(proof, wanted.tagged());
   }
 
   private void tag(String id, String name) {

@@ -37,10 +37,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +65,7 @@ public final class KernelNetworking implements ContainerNetworking {
   private final Object survey = new Object();
   private final Map<TaskId, Set<String>> used = new HashMap<>();
   private final Set<String> unused = new TreeSet<>();
-  private final Set<CompletableFuture<Void>> adopting = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger adopting = new AtomicInteger();
 
   /**
    * Creates the networking for the containers of one engine.
@@ -264,16 +264,16 @@ public final class KernelNetworking implements ContainerNetworking {
     ours.removeIf(name -> !name.startsWith(EngineNetworks.PREFIX));
     used.put(task, ours);
     if (pid > 0 && !ours.isEmpty()) {
-      CompletableFuture<Void> taken =
-          node.thenCompose(present -> present.started(task, NetworkNamespace.ofProcess(pid)));
-      adopting.add(taken);
-      var _ = taken.whenComplete((_, _) -> adopting.remove(taken));
+      adopting.incrementAndGet();
+      var _ =
+          node.thenCompose(present -> present.started(task, NetworkNamespace.ofProcess(pid)))
+              .whenComplete((_, _) -> adopting.decrementAndGet());
     }
   }
 
   /** Checks whether an adopted container still has the rules of the node's former process. */
   public boolean isAdopting() {
-    return !adopting.isEmpty();
+    return adopting.get() > 0;
   }
 
   /**
