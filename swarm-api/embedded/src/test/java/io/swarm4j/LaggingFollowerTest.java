@@ -63,7 +63,7 @@ class LaggingFollowerTest {
       Map.ofEntries(
           Map.entry(
               Swarm.class,
-              "as audit auditReport await awaitClosed close configs control counts detach doctor equals faults hashCode history imageResolver jobs knownHistory knownView name nameServers networks nodeAddresses nodes portProblems quotas rebalance records scope scopes secrets services stacks tasks time usage view volumes watch watchEvents watchInBatches workers"),
+              "as audit auditReport await awaitClosed close configs control counts detach doctor equals faults hashCode history imageResolver images jobs knownHistory knownView name nameServers networks nodeAddresses nodes portProblems quotas rebalance records scope scopes secrets services stacks tasks time usage view volumes watch watchEvents watchInBatches workers"),
           Map.entry(WorkerOperations.class, "get list"),
           Map.entry(
               Services.class,
@@ -78,6 +78,7 @@ class LaggingFollowerTest {
           Map.entry(Configs.class, "get list users"),
           Map.entry(Jobs.class, "await next queues requests result runs"),
           Map.entry(Scopes.class, "get list open"),
+          Map.entry(SwarmImages.class, "build logins"),
           Map.entry(Records.class, "find get kind list watch"),
           Map.entry(Rebalance.class, "await last plan"),
           Map.entry(
@@ -89,10 +90,10 @@ class LaggingFollowerTest {
 
   /**
    * The methods that return only after the leader and a node have carried them out. These managers
-   * have no nodes with files.
+   * have no nodes with files or tasks.
    */
   private static final List<String> AWAIT_THE_LEADER =
-      List.of("SwarmVolumes.move", "SwarmVolumes.restore");
+      List.of("Jobs.runOnce", "SwarmVolumes.move", "SwarmVolumes.restore");
 
   private static final ServiceSpec WEB = ServiceSpec.of("web", "web:1").withReplicas(0);
   private static final SecretSpec KEY = SecretSpec.of("key", "hush");
@@ -122,6 +123,7 @@ class LaggingFollowerTest {
     nodes();
     stacks();
     payloads();
+    logins();
     records();
     workers();
     others();
@@ -141,6 +143,15 @@ class LaggingFollowerTest {
 
   private Service web() {
     return leader.services().get("web");
+  }
+
+  private void logins() {
+    Runnable login = () -> leader.images().login("docker.io", "me", "hush");
+    row(
+        "SwarmImages.login",
+        s -> s.images().login("docker.io", "me", "hush"),
+        () -> leader.images().logout("docker.io"));
+    row("SwarmImages.logout", login, s -> s.images().logout("docker.io"), login);
   }
 
   private void services() {
@@ -551,7 +562,7 @@ class LaggingFollowerTest {
         object instanceof StoredRecord record
             && record.isReserved()
             && !RequestTable.isRequest(record)
-            && !record.kind().equals("swarm4j.lost-revisions"));
+            && !Set.of("swarm4j.lost-revisions", "swarm4j.logins").contains(record.kind()));
     return all;
   }
 

@@ -103,6 +103,16 @@ class OldVersionsTest {
   }
 
   @Test
+  void aFullQuotaRefusesAVersionIfTheOthersAreUsed() {
+    Swarm acme =
+        sim.swarm.scopes().create("acme", ScopeQuota.NONE.with(ScopeQuota.Resource.CONFIGS, 1));
+    addVersions(acme, 1, 1);
+    acme.services().create(user("routes@1", ChangePolicy.RESTART));
+
+    assertThatThrownBy(() -> addVersions(acme, 2, 2)).hasMessageContaining("'2 configs'");
+  }
+
+  @Test
   void aNewVersionDeletesNoVersionOfAnotherNameOrScope() {
     Swarm acme =
         sim.swarm.scopes().create("acme", ScopeQuota.NONE.with(ScopeQuota.Resource.CONFIGS, 3));

@@ -122,7 +122,7 @@ class ScopeQuotasTest {
     refused(() -> acme.services().create(DB), "'2 services'");
     refused(() -> acme.services().apply(WEB.withPort(8080, 80)), "at most 0 ports");
     refused(() -> acme.networks().create(NetworkSpec.overlay("b")), "at most 1 network,");
-    refused(() -> acme.secrets().addVersion(SecretSpec.of("s", "2")), "'2 secrets'");
+    refused(() -> acme.secrets().create(SecretSpec.of("t", "2")), "'2 secrets'");
     refused(() -> acme.configs().create(ConfigSpec.of("c", "1")), "'1 config'");
     acme.services().remove("web");
     assertThat(acme.services().create(DB).name()).isEqualTo("db");
