@@ -39,6 +39,8 @@ class LabelsPageTest {
           // Entries of JUnit's reports
           "swarm4j.report",
           "swarm4j.timeline",
+          // The host in the names of built images
+          "swarm4j.invalid",
           // An option of networks
           "swarm4j.config-from",
           // Parameters for Ratis
