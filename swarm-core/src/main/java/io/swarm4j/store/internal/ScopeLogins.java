@@ -108,7 +108,7 @@ public final class ScopeLogins {
         .that(
             isHost && registry.matches("localhost|.*[.:].*"),
             "registry",
-            isHost ? registry : "(hidden)",
+            isHost ? registry : "(not shown)",
             "the host of a registry as it begins an image's name, such as registry.example.com:5000 or docker.io")
         .orThrow();
     Map<String, Payload> logins = all(state, scope);
