@@ -96,7 +96,7 @@ public interface Jobs {
    * before this method returns.
    *
    * <pre>{@code
-   * ServiceSpec console = ServiceSpec.of("console", image).withNetwork("back").withArgs("rake", "db:seed");
+   * ServiceSpec console = ServiceSpec.of("console", "shop:1").withArgs("rake", "db:seed");
    * String printed = swarm.jobs().runOnce(console, Duration.ofMinutes(5)).outputOrThrow();
    * }</pre>
    *

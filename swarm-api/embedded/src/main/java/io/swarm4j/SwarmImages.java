@@ -8,8 +8,10 @@ import java.util.function.Consumer;
  * Builds the images of a scope, and keeps its logins for registries.
  *
  * <pre>{@code
- * acme.images().login("registry.example.com", "acme", password);
- * String image = acme.images().build(checkout, "registry.example.com/acme/web", System.out::println);
+ * Swarm acme = swarm.scopes().open("acme");
+ * acme.images().login("registry.example.com", "acme", System.getenv("REGISTRY_PASSWORD"));
+ * String name = "registry.example.com/acme/web";
+ * String image = acme.images().build(Path.of("checkout"), name, System.out::println);
  * acme.services().apply(ServiceSpec.of("web", image));
  * }</pre>
  *

@@ -299,7 +299,7 @@ final class Rules {
   static ArchRule onlyListedClassesAccessAllScopes() {
     return CompositeArchRule.of(
             onlyCall(
-                "RequestReceipts|RequestLedger|NewRequest|QueueReport|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|FailedStarts|ScenarioApplication|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeFilesApi|NodesApi|NodeExplainer|DoctorApi|Home|VolumeCatalog|DataPolicies|WriterWarnings|NodeProcess|SpreadNotices|CommitBatch",
+                "RequestReceipts|RequestLedger|NewRequest|QueueReport|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|FailedStarts|ScenarioApplication|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeFilesApi|NodesApi|NodeExplainer|DoctorApi|Home|VolumeCatalog|DataPolicies|WriterWarnings|NodeProcess|SpreadNotices|CommitBatch|ImagesApi",
                 Confinement.class,
                 "whole"))
         .and(
