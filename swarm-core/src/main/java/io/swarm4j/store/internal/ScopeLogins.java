@@ -53,7 +53,7 @@ public final class ScopeLogins {
         .orElse(null);
   }
 
-  /** Gives a spec its scope's login, unless it has one of its own for the registry of its image. */
+  /** Returns the spec with the scope's login, unless the spec's own login fits its image. */
   public static ServiceSpec completed(State state, String scope, ServiceSpec spec) {
     String image = spec.task().container().image();
     Payload own = spec.registryLogin();
