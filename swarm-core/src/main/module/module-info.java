@@ -6,6 +6,7 @@ module io.swarm4j.core {
   requires java.management;
   requires java.naming;
   requires org.slf4j;
+  requires static jdk.management;
 
   exports io.swarm4j.agent;
   exports io.swarm4j.agent.jvm;

@@ -18,7 +18,6 @@ import io.swarm4j.internal.SwarmOptionsBuilder;
 import io.swarm4j.internal.admission.QuotaReport;
 import io.swarm4j.internal.api.ClusterApi;
 import io.swarm4j.internal.api.ConfigsApi;
-import io.swarm4j.internal.api.DoctorApi;
 import io.swarm4j.internal.api.ImagesApi;
 import io.swarm4j.internal.api.NetworksApi;
 import io.swarm4j.internal.api.NodesApi;
@@ -218,7 +217,7 @@ public final class Swarm implements AutoCloseable {
    * @since 0.2.0
    */
   public History history() {
-    return new HistoryApi(scoped::view);
+    return new HistoryApi(scoped::view, scoped.serviceEntries());
   }
 
   /**
@@ -537,7 +536,7 @@ public final class Swarm implements AutoCloseable {
    * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
    */
   public Doctor doctor() {
-    return new DoctorApi(engine.requireOperator("the doctor"));
+    return engine.requireOperator("the doctor").doctor();
   }
 
   /**
@@ -654,7 +653,7 @@ public final class Swarm implements AutoCloseable {
    * @since 0.2.0
    */
   public History knownHistory() {
-    return new HistoryApi(scoped::known);
+    return new HistoryApi(scoped::known, scoped.serviceEntries());
   }
 
   /**

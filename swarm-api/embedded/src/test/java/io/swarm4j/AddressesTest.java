@@ -5,15 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.agent.jvm.JvmTask;
 import io.swarm4j.model.InvalidSpecException;
-import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,11 +36,12 @@ class AddressesTest {
   void exhaustedPoolListsItsHoldersAndAnAddedPoolUnblocksWaitingTasks() {
     IpPool small = IpPool.of("10.9.0.0/29");
     swarm.networks().create(NetworkSpec.overlay("backend").withPools(List.of(small)));
-    ServiceSpec web = ServiceSpec.of("web", "app").withReplicas(6);
     swarm
         .services()
         .create(
-            web.withTask(web.task().withNetworks(List.of(NetworkAttachmentSpec.of("backend")))));
+            ServiceSpec.of("web", "app").withMode(new ServiceMode.Global()).withNetwork("backend"));
+    // A further node is never refused, although its task finds no address.
+    IntStream.rangeClosed(1, 5).forEach(i -> swarm.nodes().join(NodeOptions.worker("w" + i)));
     assertThat(swarm.await(view -> running() == 4 && waiting() == 2, LONG)).isTrue();
 
     assertThat(swarm.networks().usage("backend"))

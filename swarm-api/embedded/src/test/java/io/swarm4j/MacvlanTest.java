@@ -7,6 +7,7 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.internal.admission.NetworkSurroundings;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
@@ -15,6 +16,7 @@ import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NodeDescription.Plugin;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
@@ -138,14 +140,29 @@ class MacvlanTest {
   }
 
   @Test
-  void tasksGetTheWholeRangeOnNodesWithTheParentAndFurtherTasksWait() {
-    deploy(LAN, 3);
+  void tasksGetTheWholeRangeOnNodesWithTheParentAndFurtherTasksAreRefusedOrWait() {
+    deploy(LAN, 2);
 
     assertThat(addresses()).containsExactlyInAnyOrder(FIRST, FIRST.plus(1));
     assertThat(tasks(TaskState.RUNNING))
         .extracting(task -> swarm.view().node(task.nodeId()).hostname())
         .containsExactlyInAnyOrder("w1", "w2");
-    assertThat(tasks(TaskState.NEW).get(0).status().err()).contains("exhausted", "larger range");
+    assertThatThrownBy(() -> swarm.services().scale("web", 3))
+        .hasMessageContainingAll("at most the 2 addresses", "larger range");
+
+    JobPolicy onRequest = JobPolicy.builder().onRequest(true).build();
+    swarm
+        .services()
+        .create(
+            ServiceSpec.of("job", "app")
+                .withMode(new ServiceMode.ReplicatedJob(1, 1))
+                .withJob(onRequest)
+                .withNetwork("lan"));
+    swarm.jobs().run("job", Map.of());
+    pass(1);
+
+    assertThat(swarm.services().tasks("job").getFirst().status().err())
+        .contains("exhausted", "larger range");
   }
 
   @Test

@@ -143,7 +143,7 @@ public final class Agent implements AutoCloseable {
     this.names = names;
     this.meter = new NodeMeter(loop, this::container);
     this.transfers = new NodeTransfers(this, loop, runs.values());
-    this.ownStreams = new OwnStreams(loop, this::container, meter, transfers);
+    this.ownStreams = new OwnStreams(loop, this::run, meter, transfers);
     this.connection =
         new ManagerConnection(
             node, runtime, loop, chance, managers, fencing, new SessionListener());
@@ -442,7 +442,7 @@ public final class Agent implements AutoCloseable {
       expelled = false;
       streams =
           new TaskStreams(
-              loop, session, Agent.this::container, meter, transfers, publishedPorts, link::send);
+              loop, session, Agent.this::run, meter, transfers, publishedPorts, link::send);
       for (TaskRun run : runs.values()) {
         // Reports a task only if the leader has assigned it to this agent and the agent is still
         // monitoring it. For any other task, the leader's status is more accurate than the agent's.

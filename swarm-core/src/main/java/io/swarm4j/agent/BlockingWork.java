@@ -60,8 +60,19 @@ public final class BlockingWork implements Executor, AutoCloseable {
    * @param loop the loop that runs the timers for time limits and retries
    */
   public BlockingWork(Time time, String name, Loop loop) {
+    this(time.newThreads(name), name, loop);
+  }
+
+  /**
+   * Creates an executor that takes its threads from a factory, such as {@link
+   * Time#newVirtualThreads}.
+   *
+   * @param name the name of the work in warnings
+   * @since 0.13.0
+   */
+  public BlockingWork(ThreadFactory threads, String name, Loop loop) {
     this.name = name;
-    this.threads = time.newThreads(name);
+    this.threads = threads;
     this.loop = loop;
   }
 

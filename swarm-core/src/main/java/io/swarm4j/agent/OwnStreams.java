@@ -36,7 +36,7 @@ final class OwnStreams implements NodeStreams {
 
   OwnStreams(
       Loop loop,
-      Function<TaskId, @Nullable Container> containers,
+      Function<TaskId, @Nullable TaskRun> runs,
       NodeMeter meter,
       NodeTransfers transfers) {
     this.loop = loop;
@@ -44,7 +44,7 @@ final class OwnStreams implements NodeStreams {
         new TaskStreams(
             loop,
             NO_SESSION,
-            containers,
+            runs,
             meter,
             transfers,
             _ -> CompletableFuture.completedFuture(PublishedPorts.UNKNOWN),

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,9 @@ final class PortWatch implements AutoCloseable {
    */
   private static final Duration SPARE_PORT_TIMEOUT = Duration.ofSeconds(3);
 
+  /** A round probes at most twice this many ports, because each probe can take a thread. */
+  private static final int PORTS_OF_GROUP = 8;
+
   private final Loop loop;
   private final Container container;
   private final Set<Integer> published;
@@ -44,6 +48,7 @@ final class PortWatch implements AutoCloseable {
   private Duration pause = FIRST_PAUSE;
   private Timer next = Timer.NONE;
   private @Nullable Timer spareTimeout;
+  private int rotation;
   private boolean closed;
 
   /**
@@ -87,8 +92,20 @@ final class PortWatch implements AutoCloseable {
         .orElse(ports.isEmpty() ? null : ports.get(0));
   }
 
+  /** Returns the first closed ports, and a group of the others that changes with each round. */
+  private List<Integer> portsOfRound() {
+    List<Integer> all = closedPorts();
+    if (all.size() <= 2 * PORTS_OF_GROUP) {
+      return all;
+    }
+    rotation = rotation + PORTS_OF_GROUP < all.size() ? rotation + PORTS_OF_GROUP : PORTS_OF_GROUP;
+    return Stream.concat(
+            all.stream().limit(PORTS_OF_GROUP), all.stream().skip(rotation).limit(PORTS_OF_GROUP))
+        .toList();
+  }
+
   private void probe() {
-    List<Integer> ports = closedPorts();
+    List<Integer> ports = portsOfRound();
     List<CompletableFuture<Boolean>> probes =
         ports.stream()
             .map(port -> container.listensOn(port, PROBE_TIMEOUT).toCompletableFuture())
@@ -103,6 +120,7 @@ final class PortWatch implements AutoCloseable {
     if (closed) {
       return;
     }
+    int known = open.size();
     for (int i = 0; i < ports.size(); i++) {
       if (probes.get(i).join()) {
         open.add(ports.get(i));
@@ -112,7 +130,8 @@ final class PortWatch implements AutoCloseable {
     if (port != null) {
       // Probe the ports again after a pause. The pause grows by only an eighth each time, so that
       // the delay in noticing an open port stays small compared with the task's startup time.
-      next = loop.schedule(pause, this::probe);
+      next =
+          loop.schedule(open.size() - known >= PORTS_OF_GROUP ? Duration.ZERO : pause, this::probe);
       pause = pause.compareTo(MAX_PAUSE) < 0 ? pause.plus(pause.dividedBy(8)) : pause;
       if (spareTimeout == null && !open.isEmpty() && !published.contains(port)) {
         spareTimeout = loop.schedule(SPARE_PORT_TIMEOUT, () -> await(null));

@@ -15,6 +15,7 @@ import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
@@ -137,6 +138,11 @@ final class TaskRun {
    */
   Assignment assignment() {
     return Objects.requireNonNull(assignment);
+  }
+
+  /** Returns the scope of the task, or the default scope until the task has been assigned. */
+  String scope() {
+    return assignment == null ? Scope.DEFAULT : assignment.task().scope();
   }
 
   /**

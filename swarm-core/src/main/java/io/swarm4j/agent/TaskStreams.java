@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +30,12 @@ import org.jspecify.annotations.Nullable;
 final class TaskStreams {
   private final Loop loop;
   private final long session;
-  private final Function<TaskId, @Nullable Container> containers;
+  private final Function<TaskId, @Nullable TaskRun> runs;
   private final NodeMeter meter;
   private final NodeTransfers transfers;
   private final PublishedPorts ports;
   private final Consumer<ToManager.StreamPart> out;
+  private final StreamLimit limit = new StreamLimit();
   private final Map<Long, OpenStream> open = new LinkedHashMap<>();
 
   /**
@@ -44,7 +46,7 @@ final class TaskStreams {
   TaskStreams(
       Loop loop,
       long session,
-      Function<TaskId, @Nullable Container> containers,
+      Function<TaskId, @Nullable TaskRun> runs,
       NodeMeter meter,
       NodeTransfers transfers,
       PublishedPorts ports,
@@ -54,7 +56,7 @@ final class TaskStreams {
     this.transfers = transfers;
     this.loop = loop;
     this.session = session;
-    this.containers = containers;
+    this.runs = runs;
     this.out = out;
   }
 
@@ -71,7 +73,7 @@ final class TaskStreams {
       // manager has either cancelled the stream itself or will receive the stream's End message.
       return;
     } else if (part instanceof ToTask.Cancel) {
-      open.remove(id);
+      forget(id);
       stream.cancel();
     } else {
       stream.handle(part);
@@ -79,53 +81,85 @@ final class TaskStreams {
   }
 
   private void open(long id, ToTask.Open begin) {
-    TaskRequest request = begin.request();
-    if (request instanceof TaskRequest.Meter usage) {
-      meter(id, usage.request());
-      return;
-    } else if (request instanceof TaskRequest.CheckPorts check) {
-      ports.check(check).thenAcceptAsync(answer -> send(id, new End(answer)), loop);
-      return;
-    } else if (request instanceof TaskRequest.Transfer(FileRequest files)) {
-      open.put(id, transfers.open(files, begin.credit(), part -> send(id, part)));
-      return;
+    long credit = begin.credit();
+    Consumer<FromTask> sender = part -> send(id, part);
+    switch (begin.request()) {
+      case TaskRequest.Meter usage -> meter(id, usage.request());
+      case TaskRequest.CheckPorts check ->
+          ports.check(check).thenAcceptAsync(answer -> send(id, new End(answer)), loop);
+      case TaskRequest.Transfer(FileRequest files) -> {
+        if (!(files instanceof FileRequest.OfTask own) || admit(id, own.task())) {
+          open.put(id, transfers.open(files, credit, sender));
+        }
+      }
+      case TaskRequest.ReadLogs logs ->
+          start(id, logs.task(), _ -> new LogStream(loop, credit, sender, logs.options()));
+      case TaskRequest.Exec(TaskId task, ExecSpec spec) ->
+          start(
+              id,
+              task,
+              container ->
+                  new InteractiveStream(
+                      loop,
+                      credit,
+                      sender,
+                      spec.stdin(),
+                      streams -> run(container, spec, streams)));
+      case TaskRequest.Attach(TaskId task, boolean stdin) ->
+          start(
+              id,
+              task,
+              container -> new InteractiveStream(loop, credit, sender, stdin, container::attach));
+      case TaskRequest.Connect connect ->
+          start(
+              id,
+              connect.task(),
+              _ -> new ConnectionStream(loop, credit, sender, connect.port(), meter));
+      case TaskRequest.Stop stop ->
+          call(id, stop.task(), container -> container.stop(stop.grace()));
+      case TaskRequest.Signal signal ->
+          call(id, signal.task(), container -> container.signal(signal.name()));
     }
-    Container container = containers.apply(request.task());
+  }
+
+  private void start(long id, TaskId task, Function<Container, OpenStream> create) {
+    Container container = container(id, task);
+    if (container != null && admit(id, task)) {
+      OpenStream stream = create.apply(container);
+      open.put(id, stream);
+      stream.start(container);
+    }
+  }
+
+  private void call(long id, TaskId task, Function<Container, CompletionStage<?>> action) {
+    Container container = container(id, task);
+    if (container != null) {
+      action.apply(container).whenComplete((_, failure) -> finished(id, failure));
+    }
+  }
+
+  /** Returns the container of a task, or ends the stream and returns null. */
+  private @Nullable Container container(long id, TaskId task) {
+    TaskRun run = runs.apply(task);
+    Container container = run == null ? null : run.container();
     if (container == null) {
       String text =
           "the node has no container for task "
-              + request.task()
+              + task
               + "; it has not been created yet, or has been removed";
       send(id, new End(new Outcome.Failed(Cause.NO_SUCH_TASK, text)));
-      return;
     }
-    Consumer<FromTask> sender = part -> send(id, part);
-    OpenStream stream;
-    if (request instanceof TaskRequest.ReadLogs logs) {
-      stream = new LogStream(loop, begin.credit(), sender, logs.options());
-    } else if (request instanceof TaskRequest.Exec exec) {
-      stream =
-          new InteractiveStream(
-              loop,
-              begin.credit(),
-              sender,
-              exec.spec().stdin(),
-              streams -> run(container, exec.spec(), streams));
-    } else if (request instanceof TaskRequest.Attach attach) {
-      stream =
-          new InteractiveStream(loop, begin.credit(), sender, attach.stdin(), container::attach);
-    } else if (request instanceof TaskRequest.Connect connect) {
-      stream = new ConnectionStream(loop, begin.credit(), sender, connect.port(), meter);
-    } else if (request instanceof TaskRequest.Stop stop) {
-      container.stop(stop.grace()).whenComplete((done, failure) -> finished(id, failure));
-      return;
-    } else {
-      TaskRequest.Signal signal = (TaskRequest.Signal) request;
-      container.signal(signal.name()).whenComplete((done, failure) -> finished(id, failure));
-      return;
+    return container;
+  }
+
+  /** Counts a stream against the limit, or ends the stream and returns false. */
+  private boolean admit(long id, TaskId task) {
+    TaskRun run = runs.apply(task);
+    boolean admitted = run == null || limit.tryOpen(id, task, run.scope());
+    if (!admitted) {
+      send(id, new End(StreamLimit.refusal()));
     }
-    open.put(id, stream);
-    stream.start(container);
+    return admitted;
   }
 
   private void meter(long id, UsageRequest request) {
@@ -175,9 +209,14 @@ final class TaskStreams {
 
   private void send(long id, FromTask part) {
     if (part instanceof End) {
-      open.remove(id);
+      forget(id);
     }
     out.accept(new ToManager.StreamPart(session, id, part));
+  }
+
+  private void forget(long id) {
+    open.remove(id);
+    limit.ended(id);
   }
 
   /** Cancels all open streams, because the session has ended. */

@@ -2,6 +2,7 @@ package io.swarm4j.orchestrator;
 
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
@@ -9,8 +10,11 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -66,15 +70,21 @@ final class AddressHandover {
     }
     successors.removeIf(id -> !lacksAddress(tx.task(id)));
     competitors.removeIf(id -> !lacksAddress(tx.task(id)));
+    Set<@Nullable Reason> contested = new HashSet<>();
+    competitors.forEach(id -> contested.add(Objects.requireNonNull(tx.task(id)).status().reason()));
+    Map<ServiceId, Boolean> aboutToBeFreed = new HashMap<>();
     for (TaskId id : successors) {
       Task next = Objects.requireNonNull(tx.task(id));
+      if (contested.contains(next.status().reason())
+          || aboutToBeFreed.computeIfAbsent(next.serviceId(), _ -> isAboutToBeFreed(tx, next))) {
+        continue;
+      }
       Takeover takeover = Objects.requireNonNull(next.takeover());
       List<Task> earlier = Takeovers.predecessors(tx, next);
       if (earlier.stream().anyMatch(task -> holdsWhatItNeeds(tx, task, next))
-          && mayStopFirst(tx, next, takeover)
-          && !hasRival(tx, next)
-          && !isAboutToBeFreed(tx, next)) {
+          && mayStopFirst(tx, next, takeover)) {
         earlier.forEach(task -> Takeovers.end(tx, task, takeover));
+        aboutToBeFreed.remove(next.serviceId());
       }
     }
   }
@@ -94,12 +104,6 @@ final class AddressHandover {
         && (takeover.isMove()
             ? Takeovers.spare(state, service) > 0
             : !ServiceWrites.isPaused(service));
-  }
-
-  private boolean hasRival(State state, Task next) {
-    return competitors.stream()
-        .map(id -> Objects.requireNonNull(state.task(id)))
-        .anyMatch(rival -> Objects.equals(rival.status().reason(), next.status().reason()));
   }
 
   /**

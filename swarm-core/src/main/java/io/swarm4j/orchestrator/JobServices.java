@@ -6,6 +6,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
@@ -16,11 +17,18 @@ import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.model.internal.WorkerLabels;
+import io.swarm4j.orchestrator.RunSlots.Progress;
+import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.Demand;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Creates and replaces the tasks of jobs, which are services whose tasks run to completion.
@@ -34,8 +42,9 @@ import org.jspecify.annotations.Nullable;
  * replacement, the slot has failed permanently, and the run fails once its other tasks have
  * finished.
  *
- * <p>This class keeps no state, and examines all slots of the active runs on each call. It runs on
- * the leader's loop as part of {@link ServiceOrchestrator}.
+ * <p>This class keeps the {@link RunSlots} of each active run, and checks a slot again only when
+ * one of its tasks has changed. It runs on the leader's loop as part of {@link
+ * ServiceOrchestrator}.
  */
 final class JobServices {
   private static final Reason DONE = new Reason.Stopped("another task has completed its slot");
@@ -47,11 +56,67 @@ final class JobServices {
   private final RestartSupervisor restarts;
   private final LostNodes lost;
   private final IdleAttempts idle;
+  private final SlotLimits limits;
 
-  JobServices(RestartSupervisor restarts, LostNodes lost, IdleAttempts idle) {
+  /** The slots of the active runs, by job and by the run's number. */
+  private final Map<ServiceId, Map<Integer, RunSlots>> runs = new HashMap<>();
+
+  /** The global jobs among {@link #runs}, whose slots depend on the nodes. */
+  private final Set<ServiceId> globals = new HashSet<>();
+
+  JobServices(RestartSupervisor restarts, LostNodes lost, IdleAttempts idle, SlotLimits limits) {
+    this.limits = limits;
     this.idle = idle;
     this.restarts = restarts;
     this.lost = lost;
+  }
+
+  /** Notes which slots a change affects. */
+  void follow(Change change) {
+    if (change.latest() instanceof Task task) {
+      touch(task);
+    } else if (change.latest() instanceof Node) {
+      runs.keySet().removeAll(globals);
+      globals.clear();
+    } else if (change.before() instanceof Service before) {
+      if (change.after() instanceof Service after
+          && !after.isRemoved()
+          && after.specVersion() == before.specVersion()) {
+        forgetEndedRuns(after);
+      } else {
+        forget(before.id());
+      }
+    }
+  }
+
+  void touch(Task task) {
+    RunSlots slots =
+        task.iteration() == 0
+            ? null
+            : runs.getOrDefault(task.serviceId(), Map.of()).get(task.iteration());
+    if (slots != null) {
+      slots.touch(task.slot());
+    }
+  }
+
+  private void forgetEndedRuns(Service service) {
+    Map<Integer, RunSlots> known = runs.get(service.id());
+    if (known != null && service.job() != null) {
+      known
+          .keySet()
+          .retainAll(
+              service.job().active().stream().map(JobRun::iteration).collect(Collectors.toSet()));
+    }
+  }
+
+  void forget(ServiceId job) {
+    runs.remove(job);
+    globals.remove(job);
+  }
+
+  void end() {
+    runs.clear();
+    globals.clear();
   }
 
   /**
@@ -66,13 +131,13 @@ final class JobServices {
         present = JobWrites.end(tx, present, run, JobRun.State.CANCELLED, withdrawal);
         continue;
       }
-      Slots slots = survey(tx, present, run);
+      RunSlots slots = slotsOf(tx, present, run);
       if (!fill(tx, present, run, slots)) {
         return false;
       }
       idle.replaceOutdatedTasks(tx, present, run);
       Service latest = tx.service(service.id());
-      if (latest != null && slots.isOver()) {
+      if (latest != null && slots.isOver() && !limits.appliesTo(latest)) {
         present = finish(tx, latest, run, slots);
       } else if (latest != null && WorkerLabels.isWorker(latest.spec())) {
         present = followDeclarations(tx, latest, run);
@@ -169,46 +234,24 @@ final class JobServices {
         || !(last.state() == JobRun.State.COMPLETED || last.state() == JobRun.State.FAILED)) {
       return service;
     }
-    boolean more = !survey(tx, service, last).empty.isEmpty();
+    boolean more =
+        wanted(tx, service, last).stream()
+            .anyMatch(slot -> isEmpty(tx, service, tasksIn(tx, service, last, slot)));
     return more ? JobWrites.resume(tx, service, last) : service;
   }
 
-  /** Summarizes the state of the slots of one job run. */
-  private static final class Slots {
-    private final List<SlotKey> empty = new ArrayList<>();
-    private final List<Task> ended = new ArrayList<>();
-
-    /**
-     * The active tasks that are no longer needed, because another task has already completed the
-     * same part of the job. This happens when the swarm replaces a task on an unreachable node, and
-     * the original task then completes after all.
-     */
-    private final List<Task> superfluous = new ArrayList<>();
-
-    /** The pending tasks of a global job whose nodes will not take them any more. */
-    private final List<Task> stranded = new ArrayList<>();
-
-    private int complete;
-    private int alive;
-    private int failed;
-
-    boolean isOver() {
-      return empty.isEmpty() && ended.isEmpty() && alive == 0 && complete + failed > 0;
+  private RunSlots slotsOf(Transaction tx, Service service, JobRun run) {
+    if (service.spec().mode().isGlobal()) {
+      globals.add(service.id());
     }
-  }
-
-  private Slots survey(Transaction tx, Service service, JobRun run) {
-    Slots slots = new Slots();
-    for (SlotKey slot : wanted(tx, service, run)) {
-      check(tx, service, run, slot, slots);
-    }
-    return slots;
+    return runs.computeIfAbsent(service.id(), _ -> new HashMap<>())
+        .computeIfAbsent(run.iteration(), _ -> new RunSlots(wanted(tx, service, run)));
   }
 
   private List<SlotKey> wanted(Transaction tx, Service service, JobRun run) {
     List<SlotKey> wanted = new ArrayList<>();
     if (service.spec().mode() instanceof ServiceMode.ReplicatedJob mode) {
-      for (int i = 0; i < mode.totalCompletions(); i++) {
+      for (int i = 0; i < Math.min(mode.totalCompletions(), limits.of(service)); i++) {
         wanted.add(new SlotKey.Numbered(run.firstSlot() + i));
       }
       return wanted;
@@ -216,7 +259,8 @@ final class JobServices {
     ImageNodes images = new ImageNodes(tx.nodes(), service.spec(), restarts.placements()::allows);
     for (Node node : tx.nodes()) {
       SlotKey slot = new SlotKey.OnNode(node.id());
-      if ((isEligible(service, node) && images.test(node)) || hasTask(tx, service, run, slot)) {
+      if ((isEligible(service, node) && images.test(node))
+          || !tasksIn(tx, service, run, slot).isEmpty()) {
         wanted.add(slot);
       }
     }
@@ -229,47 +273,63 @@ final class JobServices {
         && restarts.placements().allows(service.spec(), node);
   }
 
-  private static boolean hasTask(Transaction tx, Service service, JobRun run, SlotKey slot) {
+  private static List<Task> tasksIn(Transaction tx, Service service, JobRun run, SlotKey slot) {
     return tx.tasksIn(service.id(), slot).stream()
-        .anyMatch(task -> task.iteration() == run.iteration());
+        .filter(task -> task.iteration() == run.iteration())
+        .toList();
   }
 
-  private void check(Transaction tx, Service service, JobRun run, SlotKey slot, Slots slots) {
-    Task last = null;
-    boolean alive = false;
-    List<Task> tasks =
-        tx.tasksIn(service.id(), slot).stream()
-            .filter(task -> task.iteration() == run.iteration())
-            .toList();
+  /** Checks whether a slot with the given tasks needs a new task. */
+  private boolean isEmpty(Transaction tx, Service service, List<Task> tasks) {
+    return tasks.isEmpty()
+        || (tasks.stream()
+                .noneMatch(task -> task.isDesiredAlive() || task.state() == TaskState.COMPLETE)
+            && mayTryAgain(tx, service, last(tasks)));
+  }
+
+  private static Task last(List<Task> tasks) {
+    return Collections.max(tasks.reversed(), Takeovers.OLDEST_FIRST);
+  }
+
+  /** Stops or replaces the tasks of a slot that need it, and returns the slot's progress. */
+  private Progress repair(Transaction tx, Service service, List<Task> tasks) {
+    List<Task> alive = tasks.stream().filter(Task::isDesiredAlive).toList();
     if (tasks.stream().anyMatch(task -> task.state() == TaskState.COMPLETE)) {
-      slots.complete++;
-      tasks.stream()
-          .filter(task -> task.isDesiredAlive() && task.state() != TaskState.COMPLETE)
-          .forEach(slots.superfluous::add);
-      return;
+      // A task on an unreachable node can complete after it has been replaced.
+      alive.stream()
+          .filter(task -> task.state() != TaskState.COMPLETE)
+          .forEach(task -> TaskWrites.shutDown(tx, task, DONE, ""));
+      return Progress.COMPLETE;
+    } else if (isEmpty(tx, service, tasks)) {
+      return Progress.EMPTY;
+    } else if (alive.isEmpty()) {
+      return leftItsNode(last(tasks)) ? Progress.LEFT : Progress.FAILED;
     }
-    for (Task task : tasks) {
-      if (task.isDesiredAlive()) {
-        if (isOver(tx, task)) {
-          slots.ended.add(task);
-        } else if (isStranded(tx, service, task)) {
-          slots.stranded.add(task);
-        } else {
-          slots.alive++;
-        }
-        alive = true;
-      } else if (last == null || Takeovers.OLDEST_FIRST.compare(task, last) >= 0) {
-        last = task;
+    List<Progress> outcomes = alive.stream().map(task -> repair(tx, service, task)).toList();
+    return Collections.min(outcomes);
+  }
+
+  private Progress repair(Transaction tx, Service service, Task task) {
+    NodeId node = task.nodeId();
+    Task successor;
+    if (!isOver(tx, task)) {
+      if (!isStranded(tx, service, task)) {
+        return Progress.ALIVE;
       }
+      TaskWrites.shutDown(tx, task, STRANDED, "");
+      return Progress.LEFT;
+    } else if (task.state().isTerminal() || node == null) {
+      successor = restarts.restart(tx, service, task, new Reason.Stopped("ended"), "");
+    } else if (!lost.mustGo(tx, service, task, node)) {
+      return Progress.ALIVE;
+    } else if (task.slot() instanceof SlotKey.OnNode) {
+      TaskWrites.shutDown(tx, task, LostNodes.reason(tx.node(node), node), "");
+      return Progress.LEFT;
+    } else {
+      successor = restarts.restart(tx, service, task, LostNodes.reason(tx.node(node), node), "");
+      lost.moves(tx, node, successor);
     }
-    if (alive) {
-      return;
-    }
-    if (last == null || mayTryAgain(tx, service, last)) {
-      slots.empty.add(slot);
-    } else if (!leftItsNode(last)) {
-      slots.failed++;
-    }
+    return successor == null ? Progress.FAILED : Progress.ALIVE;
   }
 
   private boolean isStranded(Transaction tx, Service service, Task task) {
@@ -302,70 +362,34 @@ final class JobServices {
   }
 
   /**
-   * Stops superfluous tasks, replaces terminated or lost tasks, and fills empty slots. Returns
-   * false if the transaction became full before all work was done.
+   * Repairs the slots that have changed, and fills empty slots. Returns false if the transaction
+   * became full before all work was done.
    */
-  private boolean fill(Transaction tx, Service service, JobRun run, Slots slots) {
-    while (!slots.superfluous.isEmpty()) {
+  private boolean fill(Transaction tx, Service service, JobRun run, RunSlots slots) {
+    for (SlotKey slot; (slot = slots.nextUnchecked()) != null; ) {
       if (tx.isFull()) {
         return false;
       }
-      TaskWrites.shutDown(tx, slots.superfluous.remove(0), DONE, "");
+      slots.set(slot, repair(tx, service, tasksIn(tx, service, run, slot)));
     }
-    while (!slots.stranded.isEmpty()) {
+    int most = Demand.concurrentTasks(service.spec(), Integer.MAX_VALUE);
+    for (SlotKey slot; slots.count(Progress.ALIVE) < most && (slot = slots.nextEmpty()) != null; ) {
       if (tx.isFull()) {
         return false;
       }
-      TaskWrites.shutDown(tx, slots.stranded.remove(0), STRANDED, "");
-    }
-    while (!slots.ended.isEmpty()) {
-      if (tx.isFull()) {
-        return false;
-      }
-      Task ended = slots.ended.remove(0);
-      NodeId node = ended.nodeId();
-      if (ended.state().isTerminal() || node == null) {
-        count(slots, restarts.restart(tx, service, ended, new Reason.Stopped("ended"), ""));
-      } else if (!lost.mustGo(tx, service, ended, node)) {
-        slots.alive++;
-      } else if (ended.slot() instanceof SlotKey.OnNode) {
-        TaskWrites.shutDown(tx, ended, LostNodes.reason(tx.node(node), node), "");
-      } else {
-        Reason cause = LostNodes.reason(tx.node(node), node);
-        Task successor = restarts.restart(tx, service, ended, cause, "");
-        lost.moves(tx, node, successor);
-        count(slots, successor);
-      }
-    }
-    int most =
-        service.spec().mode() instanceof ServiceMode.ReplicatedJob mode
-            ? mode.maxConcurrent()
-            : Integer.MAX_VALUE;
-    while (!slots.empty.isEmpty() && slots.alive < most) {
-      if (tx.isFull()) {
-        return false;
-      }
-      restarts.fill(tx, service, slots.empty.remove(0), run.iteration());
-      slots.alive++;
+      restarts.fill(tx, service, slot, run.iteration());
+      slots.set(slot, Progress.ALIVE);
     }
     return true;
   }
 
-  private static void count(Slots slots, @Nullable Task successor) {
-    if (successor == null) {
-      slots.failed++;
-    } else {
-      slots.alive++;
-    }
-  }
-
-  private static Service finish(Transaction tx, Service service, JobRun run, Slots slots) {
-    boolean all = slots.failed == 0;
+  private static Service finish(Transaction tx, Service service, JobRun run, RunSlots slots) {
+    int failed = slots.count(Progress.FAILED);
     String text =
-        all
-            ? slots.complete + " completed"
-            : slots.complete + " completed, " + slots.failed + " failed permanently";
+        slots.count(Progress.COMPLETE)
+            + " completed"
+            + (failed == 0 ? "" : ", " + failed + " failed permanently");
     return JobWrites.end(
-        tx, service, run, all ? JobRun.State.COMPLETED : JobRun.State.FAILED, text);
+        tx, service, run, failed == 0 ? JobRun.State.COMPLETED : JobRun.State.FAILED, text);
   }
 }

@@ -47,12 +47,14 @@ final class ReplicatedServices {
 
   private final RestartSupervisor restarts;
   private final LostNodes lost;
+  private final SlotLimits limits;
   private final Map<ServiceId, Plan> plans = new LinkedHashMap<>();
 
   @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
-  ReplicatedServices(RestartSupervisor restarts, LostNodes lost) {
+  ReplicatedServices(RestartSupervisor restarts, LostNodes lost, SlotLimits limits) {
+    this.limits = limits;
     this.restarts = restarts;
     this.lost = lost;
   }
@@ -141,7 +143,8 @@ final class ReplicatedServices {
         unused.add(slot);
       } else {
         boolean broken =
-            tasks.stream().anyMatch(task -> needsRepair(tx, task))
+            isBeyondLimit(service, slot)
+                || tasks.stream().anyMatch(task -> needsRepair(tx, task))
                 || !StandIns.surplus(tx, service, tasks).isEmpty();
         used.add(new UsedSlot(((SlotKey.Numbered) slot).number(), occupant, broken));
       }
@@ -160,7 +163,7 @@ final class ReplicatedServices {
             used,
             unused,
             used.isEmpty() ? LastSlots.toResume(tx, service) : List.of(),
-            replicas);
+            Math.min(replicas, limits.of(service)));
 
     unused.forEach(slot -> plan.drops.add(new Drop(slot, "slot no longer in use")));
     return plan;
@@ -264,11 +267,25 @@ final class ReplicatedServices {
     return task.isDesiredAlive() && (task.state().isTerminal() || LostNodes.holds(tx, task));
   }
 
+  private boolean isBeyondLimit(Service service, SlotKey slot) {
+    return slot instanceof SlotKey.Numbered(int number)
+        && number > limits.of(service)
+        && !service.isCanary(slot);
+  }
+
   /**
    * Replaces the tasks of a slot that have terminated or must leave their node, and stops duplicate
-   * tasks in the slot.
+   * tasks in the slot. A slot beyond its service's {@linkplain SlotLimits limit} is given up once
+   * none of its tasks is on a node.
    */
   void repair(Transaction tx, Service service, SlotKey slot) {
+    if (isBeyondLimit(service, slot)
+        && tx.tasksIn(service.id(), slot).stream().noneMatch(Task::holdsNode)) {
+      tx.tasksIn(service.id(), slot)
+          .forEach(
+              task -> TaskWrites.remove(tx, task, "the manager's heap has no room for the slot"));
+      return;
+    }
     for (Task each : tx.tasksIn(service.id(), slot)) {
       // Read the task again, because moving an earlier task may have stopped this one.
       Task task = tx.task(each.id());

@@ -10,6 +10,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.orchestrator.internal.Capacity;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import java.util.ArrayDeque;
@@ -40,6 +41,7 @@ public final class ServiceOrchestrator implements Reconciler {
   private final GlobalMoves globalMoves = new GlobalMoves();
   private final IdleAttempts idleAttempts;
   private final JobServices jobs;
+  private final SlotLimits limits;
   private final Set<ServiceId> dirtyServices = new LinkedHashSet<>();
   private final Set<Slot> dirtySlots = new LinkedHashSet<>();
   private final Map<ServiceId, Deque<SlotKey>> removals = new LinkedHashMap<>();
@@ -55,11 +57,12 @@ public final class ServiceOrchestrator implements Reconciler {
 
   private record Slot(ServiceId service, SlotKey key) {}
 
-  public ServiceOrchestrator(RestartSupervisor restarts) {
-    this.replicated = new ReplicatedServices(restarts, lost);
+  public ServiceOrchestrator(RestartSupervisor restarts, Capacity capacity) {
+    this.limits = new SlotLimits(capacity);
+    this.replicated = new ReplicatedServices(restarts, lost, limits);
     this.global = new GlobalServices(restarts, lost, globalMoves);
     this.idleAttempts = new IdleAttempts(restarts, dirtyServices::add);
-    this.jobs = new JobServices(restarts, lost, idleAttempts);
+    this.jobs = new JobServices(restarts, lost, idleAttempts, limits);
     restarts.onOverdue(this::touch);
   }
 
@@ -71,6 +74,7 @@ public final class ServiceOrchestrator implements Reconciler {
     replicated.begin(newControl);
     globalMoves.begin(newControl);
     idleAttempts.begin(newControl);
+    limits.update(tx);
     for (Service service : tx.services()) {
       dirtyServices.add(service.id());
       trackDependent(service, false);
@@ -86,15 +90,23 @@ public final class ServiceOrchestrator implements Reconciler {
       dirtyServices.addAll(heldRemovals);
       heldRemovals.clear();
     }
+    boolean servicesChanged = false;
     for (Change change : changes) {
+      jobs.follow(change);
       if (change.latest() instanceof Task) {
         taskChanged((Task) change.before(), (Task) change.after(), tx);
       } else if (change.latest() instanceof Service service) {
+        servicesChanged = true;
         serviceChanged((Service) change.before(), service, change.after() == null);
       } else if (change.latest() instanceof Node node) {
         drains.follow(tx, node.id());
         nodeChanged((Node) change.before(), node, change.after() == null, tx);
       }
+    }
+    for (ServiceId id : servicesChanged ? limits.update(tx) : List.<ServiceId>of()) {
+      replicated.replan(id);
+      jobs.forget(id);
+      dirtyServices.add(id);
     }
     unchecked.forEach(node -> markTasksOn(node, tx));
     unchecked.clear();
@@ -154,12 +166,13 @@ public final class ServiceOrchestrator implements Reconciler {
   }
 
   /**
-   * Queues a task's slot for repair. For a job, queues the whole service, because the slots of a
-   * run depend on each other.
+   * Queues a task's slot for repair. For a job, also queues the service, because the slots of a run
+   * depend on each other.
    */
   private void touch(Task task, Transaction tx) {
     Service service = tx.service(task.serviceId());
     if (service != null && service.spec().mode().isJob()) {
+      jobs.touch(task);
       dirtyServices.add(service.id());
     } else {
       dirtySlots.add(new Slot(task.serviceId(), task.slot()));
@@ -320,6 +333,8 @@ public final class ServiceOrchestrator implements Reconciler {
     heldRemovals.clear();
     removedDependents.clear();
     replicated.end();
+    jobs.end();
+    limits.end();
     globalMoves.end();
     lost.end();
     drains.end();

@@ -38,6 +38,7 @@ final class ObjectTables {
   private final PersistentMap<? extends Id, ? extends StoreObject>[] tables;
 
   private final PersistentMap<Name, Id> names;
+  private final ServiceTable services;
   private final VolumeTable volumes;
   private final ScopeTable scopes;
   private final RecordTable records;
@@ -49,12 +50,14 @@ final class ObjectTables {
       Cluster cluster,
       PersistentMap<? extends Id, ? extends StoreObject>[] tables,
       PersistentMap<Name, Id> names,
+      ServiceTable services,
       VolumeTable volumes,
       ScopeTable scopes,
       RecordTable records) {
     this.cluster = cluster;
     this.tables = tables;
     this.names = names;
+    this.services = services;
     this.volumes = volumes;
     this.scopes = scopes;
     this.records = records;
@@ -72,6 +75,7 @@ final class ObjectTables {
         new Cluster(new ClusterId(0, 0), Meta.NEW, ClusterSpec.DEFAULT),
         tables,
         PersistentMap.empty(),
+        ServiceTable.EMPTY,
         VolumeTable.EMPTY,
         ScopeTable.EMPTY,
         RecordTable.EMPTY);
@@ -83,6 +87,10 @@ final class ObjectTables {
 
   PersistentMap<Name, Id> names() {
     return names;
+  }
+
+  ServiceTable services() {
+    return services;
   }
 
   VolumeTable volumes() {
@@ -172,6 +180,7 @@ final class ObjectTables {
         newCluster,
         newTables,
         namesAfter(kind, change),
+        kind == StoredKind.RECORD ? services : services.after(table(kind).get(change.id()), after),
         newVolumes,
         scopes.after(change),
         newRecords);
@@ -213,12 +222,12 @@ final class ObjectTables {
     for (StoredKind kind : List.of(StoredKind.SECRET, StoredKind.CONFIG, StoredKind.USAGE)) {
       kept[kind.ordinal()] = PersistentMap.empty();
     }
-    return new ObjectTables(cluster, kept, names, volumes, scopes, RecordTable.EMPTY);
+    return new ObjectTables(cluster, kept, names, services, volumes, scopes, RecordTable.EMPTY);
   }
 
   ObjectTables withoutReceipts() {
     return new ObjectTables(
-        cluster, tables.clone(), names, volumes, scopes, records.withoutReceipts());
+        cluster, tables.clone(), names, services, volumes, scopes, records.withoutReceipts());
   }
 
   /**
@@ -228,7 +237,8 @@ final class ObjectTables {
   ObjectTables only(List<StoredKind> kinds) {
     var kept = EMPTY.tables.clone();
     kinds.forEach(kind -> kept[kind.ordinal()] = table(kind));
-    return new ObjectTables(EMPTY.cluster, kept, EMPTY.names, EMPTY.volumes, scopes, EMPTY.records);
+    return new ObjectTables(
+        EMPTY.cluster, kept, EMPTY.names, EMPTY.services, EMPTY.volumes, scopes, EMPTY.records);
   }
 
   /**
@@ -256,7 +266,7 @@ final class ObjectTables {
   }
 
   private List<Object> parts() {
-    return List.of(cluster, List.of(tables), names, volumes, scopes, records);
+    return List.of(cluster, List.of(tables), names, services, volumes, scopes, records);
   }
 
   /** A key of the case-insensitive name index. */

@@ -4,6 +4,7 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Volume;
+import io.swarm4j.store.internal.Demand;
 import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.store.internal.StoredKind;
@@ -64,5 +65,25 @@ final class ReadSetAccess implements ReadSet.Access {
   @Override
   public List<ServiceId> mounting(State state, String name) {
     return ((StateReader) state).mounting(name);
+  }
+
+  @Override
+  public Iterable<ServiceId> users(State state, String scope, StoredKind kind, String reference) {
+    return ((StateReader) state).serviceTable().usersOf(scope, kind, reference);
+  }
+
+  @Override
+  public Demand demand(State state) {
+    return ((StateReader) state).serviceTable().demand();
+  }
+
+  @Override
+  public long payloadBytes(State state) {
+    return ((StateReader) state).serviceTable().payloadBytes();
+  }
+
+  @Override
+  public int count(State state, StoredKind kind) {
+    return ((StateReader) state).objectTables().table(kind).size();
   }
 }

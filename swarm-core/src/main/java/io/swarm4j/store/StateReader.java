@@ -241,6 +241,11 @@ abstract class StateReader implements State {
     return objectTables().volumes().mounting(new VolumeTable.Named(rule().scope(), name));
   }
 
+  final ServiceTable serviceTable() {
+    noteAll(StoredKind.SERVICE);
+    return objectTables().services();
+  }
+
   final List<Volume> volumes(VolumeTable.Key key) {
     noteAll(StoredKind.VOLUME);
     return objectTables().volumes().find(key);

@@ -21,6 +21,7 @@ import io.swarm4j.store.internal.ReadSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -57,8 +58,11 @@ public final class StoreTransaction extends StateReader implements Transaction {
    */
   private static final int MAX_PAYLOAD = 6 << 20;
 
+  private static final int MAX_SHARED_PARTS = 16_384;
+
   private final Tables base;
   private final long revision;
+  private @Nullable Map<Object, Object> parts;
   private final Instant now;
   private final int fullSize;
   private final Meta newMeta;
@@ -314,6 +318,22 @@ public final class StoreTransaction extends StateReader implements Transaction {
   private StoreObject sharingParts(StoreObject decoded, @Nullable StoreObject before) {
     if (decoded instanceof Service service && before instanceof Service earlier) {
       return service.sharingSpecsOf(earlier);
+    } else if (decoded instanceof Task task && task.nodeId() == null) {
+      // The tasks that one turn creates are alike, and a mistyped number can create very many.
+      return new Task(
+          task.id(),
+          shared(task.meta()),
+          shared(task.serviceId()),
+          task.specVersion(),
+          task.slot(),
+          null,
+          task.desiredState(),
+          shared(task.status()),
+          task.attachments(),
+          task.assigned(),
+          task.iteration(),
+          task.generation(),
+          task.takeover());
     } else if (decoded instanceof StoredRecord record) {
       Meta usual = before == null ? newMeta.in(record.scope()) : updated(before.meta());
       return new StoredRecord(
@@ -324,6 +344,14 @@ public final class StoreTransaction extends StateReader implements Transaction {
           record.value());
     }
     return decoded;
+  }
+
+  @SuppressWarnings("unchecked") // Equal values have the same class.
+  private <T> T shared(T part) {
+    if (parts == null || parts.size() >= MAX_SHARED_PARTS) {
+      parts = new HashMap<>();
+    }
+    return (T) parts.computeIfAbsent(part, same -> same);
   }
 
   /**

@@ -50,6 +50,18 @@ public interface Time {
   ThreadFactory newThreads(String name);
 
   /**
+   * Returns a factory of virtual threads, which are named like those of {@link
+   * #newThreads(String)}. They suit work that mostly waits for sockets, and that may be late: the
+   * application's own virtual threads can occupy all carrier threads.
+   *
+   * @throws UnsupportedOperationException if this is virtual time, under which nothing may block
+   * @since 0.13.0
+   */
+  default ThreadFactory newVirtualThreads(String name) {
+    return Thread.ofVirtual().name(name + "-", 1).factory();
+  }
+
+  /**
    * Returns a factory of daemon threads for blocking work that belong to the given thread group.
    * Threads that they start inherit the group.
    *

@@ -123,6 +123,11 @@ public final class VirtualTime implements Time {
             + " for this component");
   }
 
+  @Override
+  public ThreadFactory newVirtualThreads(String name) {
+    return newThreads(name);
+  }
+
   /**
    * Runs all tasks that are ready, including timers that are due, without advancing the clock.
    *

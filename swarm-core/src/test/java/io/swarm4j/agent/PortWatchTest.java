@@ -8,9 +8,14 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.time.VirtualTime;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PortWatchTest {
   private final VirtualTime time = new VirtualTime(1);
   private final List<Integer> open = new ArrayList<>();
+  private final Map<Instant, Integer> probesAt = new HashMap<>();
 
   private PortWatch watch(String declared, String published) {
     Container container =
@@ -29,7 +35,7 @@ class PortWatchTest {
                 (proxy, method, args) ->
                     method.getName().equals("awaitedPorts")
                         ? ports(declared)
-                        : CompletableFuture.completedFuture(open.contains((Integer) args[0])));
+                        : probe((Integer) args[0]));
     PortSpec[] ports =
         ports(published).stream()
             .map(port -> PortSpec.ingress(port, port))
@@ -40,6 +46,11 @@ class PortWatchTest {
 
   private static List<Integer> ports(String text) {
     return text == null ? List.of() : Stream.of(text.split(" ")).map(Integer::valueOf).toList();
+  }
+
+  private CompletableFuture<Boolean> probe(int port) {
+    probesAt.merge(time.now(), 1, Integer::sum);
+    return CompletableFuture.completedFuture(open.contains(port));
   }
 
   @ParameterizedTest
@@ -75,5 +86,23 @@ class PortWatchTest {
     time.advance(Duration.ofMillis(1200));
 
     assertThat(watch.awaited()).isNull();
+  }
+
+  @Test
+  void aRangeIsProbedAFewPortsAtATimeAndAnyOfThemIsFound() {
+    PortWatch watch =
+        watch(
+            IntStream.range(1000, 1200)
+                .mapToObj(Integer::toString)
+                .collect(Collectors.joining(" ")),
+            null);
+    time.advance(Duration.ofMinutes(1));
+    assertThat(watch.awaited()).isEqualTo(1000);
+
+    open.add(1199);
+    time.advance(Duration.ofMinutes(1));
+
+    assertThat(watch.awaited()).isNull();
+    assertThat(probesAt.values()).isNotEmpty().allMatch(count -> count <= 16);
   }
 }

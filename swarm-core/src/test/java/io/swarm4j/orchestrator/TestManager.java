@@ -2,6 +2,7 @@ package io.swarm4j.orchestrator;
 
 import io.swarm4j.dispatcher.Dispatcher;
 import io.swarm4j.dispatcher.EndpointGate;
+import io.swarm4j.orchestrator.internal.Capacity;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.Store;
@@ -28,6 +29,10 @@ final class TestManager {
   int begins;
 
   TestManager(VirtualTime time, Log log, EndpointGate gate) {
+    this(time, log, gate, Capacity.UNLIMITED);
+  }
+
+  TestManager(VirtualTime time, Log log, EndpointGate gate, Capacity capacity) {
     loop = time.newLoop("manager");
     store = new Store(loop, log);
     dispatcher = new Dispatcher(store, loop, gate);
@@ -43,7 +48,7 @@ final class TestManager {
                 restarts,
                 new JobScheduler(new HourlyCalendar()),
                 updater,
-                new ServiceOrchestrator(restarts),
+                new ServiceOrchestrator(restarts, capacity),
                 new DependencyGate(),
                 new ConstraintEnforcer(restarts),
                 new PlainPlacement(),

@@ -13,6 +13,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.ServiceIndex;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ public final class NetworkLookup {
    *
    * @since 0.3.0
    */
-  public static final String DEFAULT_OF_SCOPE = "default";
+  public static final String DEFAULT_OF_SCOPE = ServiceIndex.DEFAULT_NETWORK;
 
   /** The drivers whose networks are local to each node instead of spanning the swarm. */
   private static final Set<String> NODE_LOCAL =
@@ -93,6 +94,10 @@ public final class NetworkLookup {
    * none.
    */
   public static @Nullable Network ingress(State state) {
+    Network usual = state.networkNamed("ingress");
+    if (usual != null && usual.spec().ingress()) {
+      return usual;
+    }
     for (Network network : state.networks()) {
       if (network.spec().ingress()) {
         return network;

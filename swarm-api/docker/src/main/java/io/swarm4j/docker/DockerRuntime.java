@@ -173,10 +173,10 @@ public final class DockerRuntime implements Runtime {
     ContainerNetworks networks = builder.networks(tools, labels);
     LogRotation rotation = builder.logRotation;
     SocketMounts socket = builder.socket == null ? null : builder.socket.mounts();
-    this.watch = new EngineWatch(engine, builder.signsOfLife, loop, work, new Followed());
-    this.signals = newRetryQueue(builder);
-    this.inspections = newRetryQueue(builder);
-    this.removalCalls = newRetryQueue(builder);
+    this.watch = new EngineWatch(engine, builder.signsOfLife, loop, tools.urgent(), new Followed());
+    this.signals = newRetryQueue(builder, tools.urgent());
+    this.inspections = newRetryQueue(builder, tools.urgent());
+    this.removalCalls = newRetryQueue(builder, work);
     this.volumeHelpers = new VolumeHelpers(tools, owner, labels);
     UnnamedVolumes unnamed = new UnnamedVolumes(tools, swarm, volumeHelpers);
     this.server =
@@ -234,11 +234,11 @@ public final class DockerRuntime implements Runtime {
     return Objects.requireNonNullElse(rotation, LogRotation.DEFAULT).driver(engine.isPodman());
   }
 
-  private RetryQueue newRetryQueue(Builder builder) {
+  private RetryQueue newRetryQueue(Builder builder, BlockingWork threads) {
     return new RetryQueue(
         MAX_CALLS,
         builder.signsOfLife.multipliedBy(2),
-        work,
+        threads,
         loop,
         builder.time.newChance(),
         () -> watch.outage().isEmpty());

@@ -7,6 +7,7 @@ import io.swarm4j.agent.HostFacts;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineConnection.Answer;
 import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.docker.internal.client.EngineThreads;
 import io.swarm4j.docker.internal.client.RegistryLogins;
 import io.swarm4j.docker.internal.client.StoredLogins;
 import io.swarm4j.model.NotFoundException;
@@ -53,7 +54,7 @@ public final class EngineRegistry implements ImageResolver, AutoCloseable {
     this.engine = engine;
     this.logins = new RegistryLogins(credentials, StoredLogins.ofUser());
     this.loop = time.newLoop("swarm-registry");
-    this.work = new BlockingWork(time, "swarm-registry-work", loop);
+    this.work = EngineThreads.ordinary(time, "swarm-registry-work", loop, engine.address());
   }
 
   /**

@@ -5,6 +5,7 @@ import io.swarm4j.Jobs;
 import io.swarm4j.PortProblem;
 import io.swarm4j.internal.admission.AdmissionChain;
 import io.swarm4j.internal.admission.SpecValidator;
+import io.swarm4j.internal.api.DoctorApi;
 import io.swarm4j.internal.api.FirstFailures;
 import io.swarm4j.internal.api.OptimisticUpdates;
 import io.swarm4j.internal.api.TaskAccess;
@@ -12,6 +13,7 @@ import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.internal.api.Watches;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.PlacementModels;
+import io.swarm4j.internal.history.ServiceEntries;
 import io.swarm4j.internal.jobs.RequestIds;
 import io.swarm4j.internal.records.CommitOrder;
 import io.swarm4j.internal.workers.CallContext;
@@ -73,9 +75,12 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   private final AdmissionChain chain;
   private final Backlog backlog;
   private final CommitOrder commitOrder;
+  private final Turns turns;
   private final RequestIds requestIds;
   private final PlacementModels placement;
   private final OptimisticUpdates updates = new OptimisticUpdates(this);
+  private final DoctorApi doctor = new DoctorApi(this);
+  private final ServiceEntries serviceEntries = new ServiceEntries();
   private final StateAccess state;
   private final NodeAccess nodes;
   private final NetworkAccess network;
@@ -135,6 +140,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     this.chain = new AdmissionChain(options, network, watchLoop);
     this.backlog = new Backlog(Heap.of(options.time()), state::isLeading);
     this.commitOrder = new CommitOrder(watchLoop, taskAccess.results());
+    this.turns = new Turns(watchLoop, taskAccess.results());
     this.requestIds = new RequestIds(options.time());
     this.whole = this;
     this.scope = Scope.DEFAULT;
@@ -155,6 +161,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     this.chain = whole.chain;
     this.backlog = whole.backlog;
     this.commitOrder = whole.commitOrder;
+    this.turns = whole.turns;
     this.requestIds = whole.requestIds;
     this.whole = whole;
     this.scope = scope;
@@ -207,6 +214,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
    * Returns the name of the scope (tenant) in which this API backend resolves names, or an empty
    * string for the default scope.
    */
+  @Override
   public String scope() {
     return scope;
   }
@@ -348,6 +356,11 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     return commitOrder;
   }
 
+  @Override
+  public Turns turns() {
+    return turns;
+  }
+
   public RequestIds requestIds() {
     return requestIds;
   }
@@ -377,6 +390,14 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
    */
   public OptimisticUpdates updates() {
     return updates;
+  }
+
+  public DoctorApi doctor() {
+    return doctor;
+  }
+
+  public ServiceEntries serviceEntries() {
+    return serviceEntries;
   }
 
   /**
@@ -475,7 +496,11 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   @Override
   public void release() {
     Closeables.runAll(
-        chain::close, watches::close, () -> Closeables.quietly(taskAccess), ending::signal);
+        turns::close,
+        chain::close,
+        watches::close,
+        () -> Closeables.quietly(taskAccess),
+        ending::signal);
   }
 
   public FirstFailures firstFailures() {
@@ -579,11 +604,11 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   }
 
   /**
-   * Blocks until a request to the swarm has completed, for at most one minute, and returns its
-   * result.
+   * Blocks until a request to the swarm has completed, and returns its result. The wait ends after
+   * a minute in which no request has been answered in its {@linkplain Turns turn}.
    */
   public <T> T join(CompletionStage<T> stage) {
-    return waiting.join(stage);
+    return waiting.joinWhileMoving(stage, turns::progress);
   }
 
   /**

@@ -29,6 +29,7 @@ import io.swarm4j.network.allocator.AllocationCheck;
 import io.swarm4j.network.allocator.Allocator;
 import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.orchestrator.internal.Capacity;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.sim.Invariant;
@@ -74,7 +75,8 @@ public final class SimulatedEngine
 
   @Override
   public List<Reconciler> components() {
-    return Components.of(AllocatorOptions.DEFAULT.withAddressForEveryTask(true), placement);
+    return Components.of(
+        AllocatorOptions.DEFAULT.withAddressForEveryTask(true), placement, Capacity.UNLIMITED);
   }
 
   @Override

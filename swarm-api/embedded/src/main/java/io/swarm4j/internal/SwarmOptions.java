@@ -5,12 +5,14 @@ import io.swarm4j.Admission;
 import io.swarm4j.ImageResolver;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.RuntimeFactory;
+import io.swarm4j.Workers;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.network.dataplane.LoopbackLease;
+import io.swarm4j.orchestrator.internal.Capacity;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.stream.AccessPolicy;
 import io.swarm4j.time.Time;
@@ -79,6 +81,13 @@ public record SwarmOptions(
         .filter(node -> node.role() == NodeRole.MANAGER)
         .map(NodeOptions::name)
         .toList();
+  }
+
+  /** Returns the limit that this JVM's heap puts on the swarm's services. */
+  public Capacity capacity() {
+    boolean hasJavaTasks =
+        runtime == null || runtime instanceof Workers || !addedRuntimes.isEmpty();
+    return nodes.isEmpty() ? Capacity.ofNode(time) : Capacity.ofEmbedded(time, hasJavaTasks);
   }
 
   /** Returns the factories that run containers on an engine for several nodes. */

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongSupplier;
 
 /** Waits for futures, by blocking under real time and by advancing the clock under virtual time. */
 public record Waiting(Time time) {
@@ -38,22 +38,32 @@ public record Waiting(Time time) {
    *     is interrupted
    */
   public <T> T join(CompletionStage<T> stage, Duration limit) {
+    return join(stage, limit, () -> 0);
+  }
+
+  /**
+   * Waits like {@link #join(CompletionStage)}, and for another minute each time that a counter has
+   * grown.
+   */
+  <T> T joinWhileMoving(CompletionStage<T> stage, LongSupplier progress) {
+    return join(stage, MAX_DURATION, progress);
+  }
+
+  private <T> T join(CompletionStage<T> stage, Duration limit, LongSupplier progress) {
     UpdateCall.refuseBlocking();
     CompletableFuture<T> future = CallbackExecutor.origin(stage);
-    if (time instanceof VirtualTime virtual) {
-      virtual.runUntil(future::isDone, limit);
-      if (!future.isDone()) {
-        CallbackExecutor.abandon(stage);
-        throw late(limit, null);
-      }
-    }
     try {
-      return future.get(Durations.bounded(limit).toMillis(), TimeUnit.MILLISECONDS);
+      long seen;
+      do {
+        seen = progress.getAsLong();
+        if (completes(future, limit)) {
+          return future.get();
+        }
+      } while (progress.getAsLong() != seen);
+      CallbackExecutor.abandon(stage);
+      throw late(limit);
     } catch (ExecutionException failed) {
       throw unwrap(failed);
-    } catch (TimeoutException late) {
-      CallbackExecutor.abandon(stage);
-      throw late(limit, late);
     } catch (InterruptedException interrupted) {
       CallbackExecutor.abandon(stage);
       Thread.currentThread().interrupt();
@@ -66,12 +76,25 @@ public record Waiting(Time time) {
     return join(stage, Durations.bounded(timeout).plus(MARGIN));
   }
 
-  private static UnavailableException late(Duration limit, @Nullable Throwable cause) {
-    String text =
+  private boolean completes(CompletableFuture<?> future, Duration limit)
+      throws ExecutionException, InterruptedException {
+    if (time instanceof VirtualTime virtual) {
+      virtual.runUntil(future::isDone, limit);
+      return future.isDone();
+    }
+    try {
+      future.get(Durations.bounded(limit).toMillis(), TimeUnit.MILLISECONDS);
+      return true;
+    } catch (TimeoutException _) {
+      return false;
+    }
+  }
+
+  private static UnavailableException late(Duration limit) {
+    return new UnavailableException(
         "the swarm did not answer within "
             + Durations.rounded(limit)
-            + "; check whether the change took effect before you repeat it";
-    return cause == null ? new UnavailableException(text) : new UnavailableException(text, cause);
+            + "; check whether the change took effect before you repeat it");
   }
 
   private static SwarmException unwrap(ExecutionException failed) {

@@ -3,6 +3,7 @@ package io.swarm4j.process;
 import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.Container.Usage;
 import io.swarm4j.process.ProcFs.Accounted;
+import io.swarm4j.time.internal.SharedCall;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,19 +14,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the CPU time, memory and process count of tasks. Concurrent requests share one scan of
  * the process table. Thread-safe.
  */
 final class ProcessMeter {
-  private final BlockingWork work;
-  private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
-  private @Nullable CompletableFuture<Table> next;
+  private final SharedCall<Table> scans;
 
   ProcessMeter(BlockingWork work) {
-    this.work = work;
+    this.scans = new SharedCall<>(() -> work.call(() -> new Table(ProcFs.accounts())));
   }
 
   /**
@@ -33,23 +31,7 @@ final class ProcessMeter {
    * session. The CPU time includes that of their reaped children.
    */
   CompletableFuture<Usage> measure(Process leader) {
-    return table().thenApply(table -> table.isEmpty() ? portably(leader) : table.of(leader));
-  }
-
-  /** Returns the result of a scan of the process table that begins after this call. */
-  private synchronized CompletableFuture<Table> table() {
-    if (next == null || next.isDone()) {
-      next = running.exceptionally(failure -> null).thenCompose(done -> work.call(this::read));
-      running = next;
-    }
-    return next;
-  }
-
-  private Table read() {
-    synchronized (this) {
-      next = null;
-    }
-    return new Table(ProcFs.accounts());
+    return scans.call().thenApply(table -> table.isEmpty() ? portably(leader) : table.of(leader));
   }
 
   private static Usage portably(Process leader) {

@@ -59,6 +59,14 @@ public final class ReadSet {
     List<Volume> volumesOf(State state, String service, @Nullable SlotKey slot);
 
     List<ServiceId> mounting(State state, String name);
+
+    Iterable<ServiceId> users(State state, String scope, StoredKind kind, String reference);
+
+    Demand demand(State state);
+
+    long payloadBytes(State state);
+
+    int count(State state, StoredKind kind);
   }
 
   /**

@@ -17,7 +17,6 @@ import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.ipam.AddressAllocator;
 import io.swarm4j.network.ipam.CoolDown;
 import io.swarm4j.network.ipam.Holdings;
-import io.swarm4j.network.ipam.SubnetAllocator;
 import io.swarm4j.network.ports.PortKey;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.store.Change;
@@ -80,7 +79,7 @@ final class AllocatorState {
     CoolDown coolDown = new CoolDown(options.coolDown(), () -> now);
     networks =
         new NetworkAllocations(
-            new SubnetAllocator(options.foreignRoutes()),
+            options,
             new AddressAllocator(coolDown),
             waiters,
             (delay, cooled) ->

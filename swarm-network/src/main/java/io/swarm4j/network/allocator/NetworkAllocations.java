@@ -36,6 +36,7 @@ final class NetworkAllocations {
 
   private static final int V6_PREFIX = 64;
 
+  private final AllocatorOptions options;
   private final AddressAllocator addresses;
   private final SubnetAllocator subnets;
   private final Vnis vnis = new Vnis();
@@ -58,11 +59,12 @@ final class NetworkAllocations {
    *     the scheduler must retry the allocations that are waiting
    */
   NetworkAllocations(
-      SubnetAllocator subnets,
+      AllocatorOptions options,
       AddressAllocator addresses,
       Waiters waiters,
       BiConsumer<Duration, Runnable> later) {
-    this.subnets = subnets;
+    this.options = options;
+    this.subnets = new SubnetAllocator(options.foreignRoutes());
     this.addresses = addresses;
     this.waiters = waiters;
     this.later = later;
@@ -214,21 +216,28 @@ final class NetworkAllocations {
     List<Subnet> v6 = cluster.addressPools().stream().filter(p -> !p.address().isV4()).toList();
     boolean hasV4 = pools.stream().anyMatch(pool -> pool.subnet().address().isV4());
     if (!hasV4 && !v4.isEmpty()) {
-      Shortage shortage = addNext(network, pools, v4, cluster.subnetPrefix());
+      AddressDemand demand =
+          new AddressDemand(state, options, (spec, node) -> spec.task().placement().allows(node));
+      Shortage shortage =
+          add(network, pools, demand.nextSubnet(subnets, network), v4, cluster.subnetPrefix());
       if (shortage != null) {
         return shortage;
       }
     }
     boolean wantsV6 = network.spec().ipv6() || pools.isEmpty();
     if (wantsV6 && pools.stream().allMatch(pool -> pool.subnet().address().isV4())) {
-      return addNext(network, pools, v6.isEmpty() ? List.of(DEFAULT_V6_POOL) : v6, V6_PREFIX);
+      List<Subnet> sources = v6.isEmpty() ? List.of(DEFAULT_V6_POOL) : v6;
+      return add(network, pools, subnets.next(sources, V6_PREFIX), sources, V6_PREFIX);
     }
     return null;
   }
 
-  private @Nullable Shortage addNext(
-      Network network, List<IpPool> pools, List<Subnet> sources, int prefix) {
-    Subnet subnet = subnets.next(sources, prefix);
+  private @Nullable Shortage add(
+      Network network,
+      List<IpPool> pools,
+      @Nullable Subnet subnet,
+      List<Subnet> sources,
+      int prefix) {
     if (subnet == null) {
       return Shortage.ofNetworks(
           "subnet",

@@ -4,6 +4,7 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.internal.LanNetworks;
@@ -29,19 +30,38 @@ record NetworkRequests(List<Wish> networks, @Nullable Shortage shortage) {
   record Wish(NetworkId network, List<String> aliases, @Nullable Ip address) {}
 
   /** Returns the networks on which a service needs virtual addresses. */
-  static NetworkRequests ofService(State state, ServiceSpec spec, @Nullable NetworkId ingress) {
-    boolean published = ingress != null && NetworkLookup.publishesIngress(spec);
-    return of(state, spec, published ? ingress : null);
+  static NetworkRequests ofService(
+      State scope, ServiceSpec spec, @Nullable NetworkId ingress, AllocatorOptions options) {
+    boolean reached =
+        NetworkLookup.publishesIngress(spec)
+            || (options.addressForEveryNode() && isRouted(scope, spec));
+    return of(scope, spec, reached ? ingress : null);
   }
 
-  /** Returns the networks on which a task needs addresses. */
+  /**
+   * Returns the networks on which a task needs addresses, apart from the default network of its
+   * scope.
+   *
+   * <p>The kernel data plane isolates tenants from each other. A router is a service that serves
+   * all tenants, such as a reverse proxy. Both a router and the tasks that it can reach need the
+   * ingress network.
+   */
   static NetworkRequests ofTask(
-      State state, ServiceSpec spec, @Nullable NetworkId ingress, boolean everyTask) {
-    boolean published = ingress != null && NetworkLookup.publishesIngress(spec);
+      State scope,
+      Service service,
+      ServiceSpec spec,
+      @Nullable NetworkId ingress,
+      AllocatorOptions options) {
     // A task needs an IP address if its service publishes any port, even a port in host mode.
-    boolean needsAddress = everyTask || !spec.endpoint().ports().isEmpty();
-    boolean alone = needsAddress && ingress != null && spec.task().networks().isEmpty();
-    return of(state, spec, published || alone ? ingress : null);
+    boolean needsAddress = options.addressForEveryTask() || !spec.endpoint().ports().isEmpty();
+    boolean alone = needsAddress && spec.task().networks().isEmpty();
+    boolean routed =
+        options.addressForEveryNode()
+            && ((NetworkLookup.isRouter(service) && !usesNodeLocalNetwork(scope, spec))
+                || isRouted(scope, spec)
+                || needsIngressBesideLan(scope, spec));
+    return of(
+        scope, spec, NetworkLookup.publishesIngress(spec) || alone || routed ? ingress : null);
   }
 
   /**
@@ -50,7 +70,7 @@ record NetworkRequests(List<Wish> networks, @Nullable Shortage shortage) {
    * needs the addresses if its tasks are on a non-internal network, or will join the default
    * network of their scope.
    */
-  static boolean isRouted(State scope, ServiceSpec spec) {
+  private static boolean isRouted(State scope, ServiceSpec spec) {
     return !scope.confinedTo().isEmpty()
         && (needsDefaultNetwork(scope, spec) || hasExternalNetwork(scope, spec));
   }
@@ -74,7 +94,7 @@ record NetworkRequests(List<Wish> networks, @Nullable Shortage shortage) {
    * Returns whether tasks on the LAN must also join the ingress network. A host cannot reach its
    * own macvlan interfaces, so published ports, probes and the name server need an overlay network.
    */
-  static boolean needsIngressBesideLan(State scope, ServiceSpec spec) {
+  private static boolean needsIngressBesideLan(State scope, ServiceSpec spec) {
     return !LanNetworks.of(scope, scope.confinedTo(), spec).isEmpty()
         && (!spec.endpoint().ports().isEmpty() || !hasExternalNetwork(scope, spec));
   }
@@ -86,7 +106,7 @@ record NetworkRequests(List<Wish> networks, @Nullable Shortage shortage) {
   }
 
   /** Returns whether the spec refers to a built-in, node-local network such as {@code host}. */
-  static boolean usesNodeLocalNetwork(State scope, ServiceSpec spec) {
+  private static boolean usesNodeLocalNetwork(State scope, ServiceSpec spec) {
     return spec.task().networks().stream()
         .map(wish -> NetworkLookup.find(scope, wish.network()))
         .anyMatch(network -> network != null && scope.network(network.id()) == null);
@@ -95,11 +115,9 @@ record NetworkRequests(List<Wish> networks, @Nullable Shortage shortage) {
   /**
    * Returns a copy of this list of networks with one network added. The ingress network stays last
    * in the list.
-   *
-   * @param further the network to add, which may be the ingress network itself; null to add nothing
    */
-  NetworkRequests and(@Nullable NetworkId further, @Nullable NetworkId ingress) {
-    if (shortage != null || further == null || contains(networks, further)) {
+  NetworkRequests and(NetworkId further, @Nullable NetworkId ingress) {
+    if (shortage != null || contains(networks, further)) {
       return this;
     }
     List<Wish> all = new ArrayList<>(networks);
@@ -108,7 +126,10 @@ record NetworkRequests(List<Wish> networks, @Nullable Shortage shortage) {
     return new NetworkRequests(List.copyOf(all), null);
   }
 
-  private static NetworkRequests of(State state, ServiceSpec spec, @Nullable NetworkId ingress) {
+  /**
+   * Returns the networks that a spec names, followed by the ingress network unless that is null.
+   */
+  static NetworkRequests of(State state, ServiceSpec spec, @Nullable NetworkId ingress) {
     List<NetworkAttachmentSpec> asked = spec.task().networks();
     if (asked.isEmpty() && ingress == null) {
       return NONE;

@@ -47,11 +47,10 @@ final class ServiceAllocations {
   private final NetworkAllocations networks;
   private final Waiters waiters;
 
-  /** Whether the data plane isolates scopes from each other, as the kernel data plane does. */
-  private final boolean isolates;
+  private final AllocatorOptions options;
 
   ServiceAllocations(NetworkAllocations networks, Waiters waiters, AllocatorOptions options) {
-    this.isolates = options.addressForEveryNode();
+    this.options = options;
     this.ports = new PortAllocator(options.firstDynamicPort());
     this.networks = networks;
     this.waiters = waiters;
@@ -105,7 +104,7 @@ final class ServiceAllocations {
       reserve(
           state,
           service,
-          NetworkRequests.ofService(state.in(service.scope()), service.stable().spec(), null),
+          NetworkRequests.of(state.in(service.scope()), service.stable().spec(), null),
           reserved);
       remember(reservations, service.id(), reserved);
     }
@@ -162,10 +161,7 @@ final class ServiceAllocations {
     // addresses must not change until that update is promoted.
     ServiceSpec spec = service.stable().spec();
     State scope = tx.in(service.scope());
-    NetworkRequests wishes = NetworkRequests.ofService(scope, spec, networks.ingress());
-    if (isolates && NetworkRequests.isRouted(scope, spec)) {
-      wishes = wishes.and(networks.ingress(), networks.ingress());
-    }
+    NetworkRequests wishes = NetworkRequests.ofService(scope, spec, networks.ingress(), options);
     if (wishes.shortage() != null) {
       return wishes.shortage();
     }

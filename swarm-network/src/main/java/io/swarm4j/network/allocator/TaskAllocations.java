@@ -187,9 +187,11 @@ final class TaskAllocations {
     if (!service.id().equals(lastService) || version != lastVersion) {
       Transaction scope = tx.in(service.scope());
       NetworkRequests wishes =
-          NetworkRequests.ofTask(scope, spec, networks.ingress(), options.addressForEveryTask());
-      if (options.addressForEveryNode() && wishes.shortage() == null) {
-        wishes = isolated(scope, service, spec, wishes);
+          NetworkRequests.ofTask(scope, service, spec, networks.ingress(), options);
+      if (options.addressForEveryNode()
+          && wishes.shortage() == null
+          && NetworkRequests.needsDefaultNetwork(scope, spec)) {
+        wishes = wishes.and(defaultNetwork(scope), networks.ingress());
       }
       for (Wish wish : wishes.networks()) {
         Shortage shortage = networks.open(tx, wish.network());
@@ -203,30 +205,6 @@ final class TaskAllocations {
       lastWishes = wishes;
     }
     return lastWishes;
-  }
-
-  /**
-   * Returns the networks in {@code asked}, plus those that the task needs because the kernel data
-   * plane isolates tenants from each other.
-   *
-   * <p>A tenant's task may need its scope's default network for outbound traffic. A router is a
-   * service that serves all tenants, such as a reverse proxy. Both a router and the tasks that it
-   * can reach need the ingress network.
-   */
-  private NetworkRequests isolated(
-      Transaction scope, Service service, ServiceSpec spec, NetworkRequests asked) {
-    NetworkId ingress = networks.ingress();
-    NetworkRequests wishes =
-        NetworkRequests.needsDefaultNetwork(scope, spec)
-            ? asked.and(defaultNetwork(scope), ingress)
-            : asked;
-    boolean routes =
-        NetworkLookup.isRouter(service) && !NetworkRequests.usesNodeLocalNetwork(scope, spec);
-    return routes
-            || NetworkRequests.isRouted(scope, spec)
-            || NetworkRequests.needsIngressBesideLan(scope, spec)
-        ? wishes.and(ingress, ingress)
-        : wishes;
   }
 
   private NetworkId defaultNetwork(Transaction scope) {

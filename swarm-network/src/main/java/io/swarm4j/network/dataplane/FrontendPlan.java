@@ -17,6 +17,7 @@ import io.swarm4j.network.endpoint.BindAddresses;
 import io.swarm4j.network.endpoint.EndpointTable;
 import io.swarm4j.network.endpoint.ServiceBalancing;
 import io.swarm4j.network.endpoint.ServiceFrontend;
+import io.swarm4j.network.internal.SocketLimit;
 import io.swarm4j.network.lb.Algorithm;
 import io.swarm4j.network.lb.Backend;
 import io.swarm4j.network.lb.BindFailure;
@@ -77,6 +78,9 @@ public final class FrontendPlan {
    * plane cannot forward datagrams.
    */
   private final Set<ServiceFrontend> unreachableUdpPorts = new LinkedHashSet<>();
+
+  /** The first port of each service that is left out because the service has too many. */
+  private final Map<ServiceId, ServiceFrontend> beyondLimit = new LinkedHashMap<>();
 
   /** The nodes that run on other machines. */
   private final Set<NodeId> elsewhere = new HashSet<>();
@@ -161,13 +165,21 @@ public final class FrontendPlan {
       cache.clear(); // Mapped ports can change without a commit.
     }
     selection = cache.select(endpoints, down, machine.held());
+    Map<ServiceId, Integer> sockets = new HashMap<>();
     for (ServiceFrontend place : selection.places()) {
+      if (SocketLimit.isReachedBy(sockets.getOrDefault(place.service(), 0))) {
+        beyondLimit.putIfAbsent(place.service(), place);
+        cache.invalidate(place.service());
+        continue;
+      }
       int first = frontends.size();
       int irregularBefore = irregularities();
       if (isSupported(place) && (place.address() != null || !down.contains(place.service()))) {
         addFrontends(place, addresses, apart, ofOneNode);
       }
-      cache.put(place, frontends.subList(first, frontends.size()));
+      List<Frontend> added = frontends.subList(first, frontends.size());
+      added.forEach(each -> sockets.merge(place.service(), each.binds().size(), Integer::sum));
+      cache.put(place, added);
       // The addresses of network interfaces can change without a commit, and each plan must find
       // all ports that it has to report as closed.
       if (irregularities() > irregularBefore
@@ -494,6 +506,9 @@ public final class FrontendPlan {
         .forEach(node -> nodes.merge(node.status().address(), node.hostname(), (one, other) -> ""));
     Map<String, @Nullable Service> services = new HashMap<>();
     List<ClosedPort> problems = new ArrayList<>();
+    beyondLimit.forEach((id, place) ->
+        problems.add(
+            closed(view.service(id), "", socket(LOCALHOST, place.port()), SocketLimit.CAUSE)));
     boolean allOpen =
         failures.isEmpty() && unreachableUdpPorts.isEmpty() && conflictingHostPorts.isEmpty();
     for (ServiceFrontend place : selection.places()) {

@@ -13,6 +13,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.State;
 import io.swarm4j.store.internal.LanClaims;
+import io.swarm4j.store.internal.ServiceIndex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,15 +38,25 @@ public record Holdings(Map<NetworkId, SortedMap<Ip, List<Id>>> addresses) {
 
   /** Computes which service, task or node owns each allocated IP address in {@code state}. */
   public static Holdings of(State state) {
+    return of(state, state.services(), state.networks());
+  }
+
+  /** Computes a snapshot that is complete only for one network. */
+  public static Holdings on(State state, Network network) {
+    return of(state, ServiceIndex.mayUse(state, network), List.of(network));
+  }
+
+  private static Holdings of(State state, List<Service> services, List<Network> networks) {
     Holdings holdings = new Holdings(new TreeMap<>());
-    for (Service service : state.services()) {
+    for (Service service : services) {
       if (isHolder(state, service)) {
         for (VirtualIp vip : service.endpoint().virtualIps()) {
           holdings.add(vip.network(), vip.address(), service.id());
         }
       }
     }
-    for (Task task : state.tasks()) {
+    for (Task task :
+        services.stream().flatMap(each -> state.tasksOf(each.id()).stream()).toList()) {
       if (isHolder(task)) {
         for (Attachment attachment : task.attachments()) {
           holdings.add(attachment.network(), attachment.address(), task.id());
@@ -57,7 +68,7 @@ public record Holdings(Map<NetworkId, SortedMap<Ip, List<Id>>> addresses) {
         holdings.add(attachment.network(), attachment.address(), node.id());
       }
     }
-    for (Network network : state.networks()) {
+    for (Network network : networks) {
       if (network.onLan()) {
         holdings.addClaims(state, network);
       }

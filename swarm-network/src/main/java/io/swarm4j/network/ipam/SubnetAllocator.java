@@ -160,7 +160,7 @@ public final class SubnetAllocator {
     for (Subnet pool : pools) {
       Hint hint = new Hint(Ranges.aligned(pool), prefix);
       Ip candidate = hints.getOrDefault(hint, pool.first());
-      while (pool.contains(candidate)) {
+      while (prefix >= pool.prefix() && pool.contains(candidate)) {
         Subnet subnet = new Subnet(candidate, prefix);
         Clash clash = clash(subnet, null);
         if (clash == null) {

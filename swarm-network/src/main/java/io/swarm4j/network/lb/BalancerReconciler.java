@@ -2,6 +2,7 @@ package io.swarm4j.network.lb;
 
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.internal.BackendConnections;
+import io.swarm4j.network.internal.SocketLimit;
 import io.swarm4j.network.lb.internal.PartialUpdates;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -273,8 +274,13 @@ final class BalancerReconciler {
   private CompletableFuture<Void> open(
       Map<Bind, FrontendState> wanted, List<BindFailure> failures) {
     List<CompletableFuture<Void>> openings = new ArrayList<>();
+    IOException full = new IOException(SocketLimit.CAUSE);
     wanted.forEach((bind, frontend) -> {
-      if (!listeners.containsKey(bind)) {
+      if (listeners.containsKey(bind)) {
+        return;
+      } else if (SocketLimit.isReachedBy(listeners.size())) {
+        failures.add(new BindFailure(frontend.id(), bind.address, full));
+      } else {
         try {
           BoundSocket listener =
               bind.protocol == Protocol.UDP

@@ -34,6 +34,7 @@ enum Benchmark {
   API(ApiBench::run),
   METRICS(MetricsBench::run),
   SCOPES(ScopesBench::run),
+  GROWTH(GrowthBench::run),
   USAGE(UsageBench::run),
   KERNEL(KernelBench::run, Program.NFT, Program.WRK, Program.IPERF, Program.NGINX),
   UPDATE(UpdateBench::run),
@@ -76,6 +77,7 @@ enum Benchmark {
         || this == HANDOVER
         || this == MEMBER
         || this == SESSIONS
+        || this == GROWTH
         || this == USAGE
         || this == JVM_UPDATE
         || this == LOSS_DRAIN;

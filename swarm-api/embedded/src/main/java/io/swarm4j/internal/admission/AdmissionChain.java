@@ -6,6 +6,8 @@ import io.swarm4j.internal.Heap;
 import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.SwarmOptions;
+import io.swarm4j.internal.Turns;
+import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Network;
@@ -15,6 +17,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.network.allocator.AddressDemand;
 import io.swarm4j.scheduler.ClusterVolumes;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.Actor;
@@ -25,6 +28,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.OpenFiles;
 import io.swarm4j.store.internal.ReadKey;
 import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.time.Loop;
@@ -81,13 +85,17 @@ public final class AdmissionChain implements AutoCloseable {
   private static final int STRICT_REVIEWS = 2;
 
   private final AdmissionHooks hooks;
-  private final ReviewQueue turns;
+
+  /** Lines up the requests whose reviews other requests have outdated. They share one line. */
+  private final Turns turns;
+
   private final NetworkAccess planes;
   private final Loop timers;
   private final Time time;
   private final ClusterVolumes volumes;
 
   private final StoredBytes bytes;
+  private final GrowthLimits growth;
   private final RequestIdLimit requestIds;
   private final Eligibility eligibility;
 
@@ -130,10 +138,11 @@ public final class AdmissionChain implements AutoCloseable {
     this.hooks = new AdmissionHooks(all, options.time(), thread, timers, eligibility);
     this.planes = planes;
     this.timers = timers;
-    this.turns = new ReviewQueue(timers);
+    this.turns = new Turns(timers, timers);
     this.time = options.time();
     this.volumes = options.placement().volumes();
     this.requestIds = RequestIdLimit.of(time);
+    this.growth = new GrowthLimits(options.capacity(), eligibility, OpenFiles::limit);
 
     this.bytes =
         new StoredBytes(
@@ -260,17 +269,29 @@ public final class AdmissionChain implements AutoCloseable {
     StoreTransaction whole = AdmissionRun.whole(tx);
     int start = whole.size();
     T result = request.get();
-    OldVersions versions = new OldVersions(whole, AdmissionRun.changesSince(whole, start));
+    List<Change> changes = AdmissionRun.changesSince(whole, start);
+    OldVersions versions = new OldVersions(whole, changes);
     while (true) {
       try {
         checkQuotas(whole, AdmissionRun.changesSince(whole, start));
-        return result;
+        break;
       } catch (InvalidSpecException | ConflictException full) {
         if (!versions.makeRoom()) {
           throw full;
         }
       }
     }
+    if (changes.stream().anyMatch(GrowthLimits::concerns)) {
+      ReadSet.unrecorded(whole, () -> checkSize(whole, changes));
+    }
+    return result;
+  }
+
+  private void checkSize(State whole, List<Change> changes) {
+    NetworkSurroundings network = planes.surroundings(whole);
+    growth.check(whole, changes, network);
+    AddressDemand addresses = new AddressDemand(whole, network.allocation(), eligibility::allows);
+    Check.of("ServiceSpec").addAll(addresses.check(changes)).orThrow();
   }
 
   private void checkQuotas(StoreTransaction whole, List<Change> changes) {
@@ -316,7 +337,7 @@ public final class AdmissionChain implements AutoCloseable {
    * repeats until all changes have been reviewed.
    */
   private final class AdmissionAttempt<T, R> {
-    private final RequestContext context;
+    private volatile RequestContext context;
     private final Function<Transaction, T> request;
     private final Runner<T, R> runner;
     private final Map<Proposal, Verdict> verdicts;
@@ -377,12 +398,20 @@ public final class AdmissionChain implements AutoCloseable {
       // then never succeed.
       return decide(pending, reviews)
           .thenCompose(decided ->
-              hasRead && !hasTurn && turns.isTaken() ? runInTurn(reviews + 1) : run(reviews + 1));
+              hasRead && !hasTurn && turns.isTaken(hooks)
+                  ? runInTurn(reviews + 1)
+                  : run(reviews + 1));
     }
 
     private CompletionStage<R> runInTurn(int reviews) {
       hasTurn = true;
-      return turns.inTurn(() -> run(reviews));
+      return turns.inTurn(
+          hooks,
+          context,
+          renewed -> {
+            context = renewed;
+            return run(reviews);
+          });
     }
 
     /**
@@ -488,7 +517,7 @@ public final class AdmissionChain implements AutoCloseable {
   /** Fails all requests that are waiting for an admission hook, and stops the hooks' threads. */
   @Override
   public void close() {
-    turns.failAll(new UnavailableException(StateAccess.CLOSED));
+    turns.close();
     waiting.forEach(Runnable::run);
     hooks.close();
   }

@@ -9,6 +9,7 @@ import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.internal.Macvlan;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.network.ipam.SubnetConflicts;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
@@ -43,6 +44,13 @@ public record NetworkSurroundings(
    */
   public NetworkSurroundings withCarried(List<Subnet> ranges, boolean onlyContainers) {
     return new NetworkSurroundings(foreignRoutes, planes, ranges, onlyContainers);
+  }
+
+  /** Returns the options of the allocator that decide which addresses a service wants. */
+  AllocatorOptions allocation() {
+    return AllocatorOptions.DEFAULT
+        .withAddressForEveryTask(!carried.isEmpty())
+        .withAddressForEveryNode(!planes.isEmpty());
   }
 
   /**

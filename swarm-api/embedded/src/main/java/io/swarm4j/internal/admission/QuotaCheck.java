@@ -7,7 +7,6 @@ import io.swarm4j.model.Quota;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.ScopeQuota.Resource;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.QuotaAmounts;
 import io.swarm4j.scheduler.internal.Eligibility;
@@ -154,11 +153,8 @@ public final class QuotaCheck {
   }
 
   private long tasks(ServiceSpec spec) {
-    if (spec.mode() instanceof ServiceMode.Replicated replicated) {
-      return replicated.replicas();
-    }
-    return spec.mode() instanceof ServiceMode.ReplicatedJob job
-        ? Math.min(job.maxConcurrent(), job.totalCompletions())
-        : state.nodes().stream().filter(node -> eligibility.allows(spec, node)).count();
+    return spec.mode().isGlobal()
+        ? state.nodes().stream().filter(node -> eligibility.allows(spec, node)).count()
+        : SpecValidator.wanted(spec);
   }
 }

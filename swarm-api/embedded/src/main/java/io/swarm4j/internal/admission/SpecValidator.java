@@ -33,6 +33,7 @@ import io.swarm4j.scheduler.ClusterVolumes;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.State;
 import io.swarm4j.store.VersionedNames;
+import io.swarm4j.store.internal.Demand;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -41,6 +42,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -60,6 +62,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SpecValidator {
   private final State state;
+
+  /** The services from which no cycle can be reached, as far as this request has checked them. */
+  private final Set<String> acyclic = new HashSet<>();
+
   private final Function<ContainerSpec, List<Fault>> unanswerable;
   private final TemplateCheck templates;
   private final Map<String, ServiceSpec> together = new HashMap<>();
@@ -253,12 +259,7 @@ public final class SpecValidator {
   }
 
   static int wanted(ServiceSpec spec) {
-    if (spec.mode() instanceof ServiceMode.Replicated replicated) {
-      return replicated.replicas();
-    }
-    return spec.mode() instanceof ServiceMode.ReplicatedJob job
-        ? Math.min(job.maxConcurrent(), job.totalCompletions())
-        : 0;
+    return Demand.concurrentTasks(spec, 0);
   }
 
   private static void labels(ServiceSpec spec, Consumer<Map<String, String>> reader, Check check) {
@@ -311,6 +312,9 @@ public final class SpecValidator {
     if (dependencies.isEmpty()) {
       return;
     }
+    if (!spec.equals(together.get(key(spec.name())))) {
+      acyclic.clear(); // An admission hook may have changed the dependencies.
+    }
     Map<String, List<String>> waits = reachable(spec);
     for (int i = 0; i < dependencies.size(); i++) {
       String wanted = dependencies.get(i).service();
@@ -322,6 +326,9 @@ public final class SpecValidator {
           "an existing service; create it first");
     }
     List<String> cycle = DependencyCycle.from(key(spec.name()), waits, new HashSet<>());
+    if (cycle.isEmpty() && spec.equals(together.get(key(spec.name())))) {
+      acyclic.addAll(waits.keySet());
+    }
     check.that(
         cycle.isEmpty(),
         Fault.Code.CONTRADICTION,
@@ -342,7 +349,7 @@ public final class SpecValidator {
       if (!waits.containsKey(name)) {
         ServiceSpec other = specNamed(name);
         if (other != null) {
-          List<String> next = dependenciesOf(other);
+          List<String> next = acyclic.contains(name) ? List.of() : dependenciesOf(other);
           waits.put(name, next);
           open.addAll(next);
         }

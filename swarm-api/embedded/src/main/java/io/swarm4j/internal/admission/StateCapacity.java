@@ -9,6 +9,7 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.Demand;
 import io.swarm4j.store.internal.Footprint;
 import io.swarm4j.store.internal.QueuedRequest;
 import io.swarm4j.store.internal.RequestTable;
@@ -192,26 +193,12 @@ final class StateCapacity {
       tasks = replicated.replicas();
     } else if (service.spec().mode() instanceof ServiceMode.ReplicatedJob job) {
       JobPolicy policy = service.spec().effectiveJob();
-      long kept = keptRuns(service);
+      long kept = Demand.keptRuns(service);
       int requests = RequestTable.queueOf(state, service).size() - ignored;
       long most = policy.keepRuns() + 2L * policy.concurrentRuns();
       tasks = job.totalCompletions() * Math.max(kept, Math.min(kept + requests, most));
     }
     return tasks * Footprint.TASK_BYTES;
-  }
-
-  /**
-   * Returns how many runs of a job to count when estimating the memory that the job's tasks take on
-   * a manager. For a scheduled job, this is the maximum number of runs that the job keeps, even
-   * before those runs exist. Scheduled runs start without a request, so they could not be rejected
-   * later for lack of memory.
-   */
-  private static int keptRuns(Service service) {
-    JobPolicy policy = service.spec().job();
-    if (policy != null && policy.schedule() != null) {
-      return policy.keepRuns() == 0 ? JobPolicy.DEFAULT_KEEP : policy.keepRuns();
-    }
-    return service.job() == null ? 1 : Math.max(1, service.job().runs().size());
   }
 
   private ConflictException tooLarge(long bytes) {

@@ -11,6 +11,7 @@ import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import io.swarm4j.time.internal.Failures;
+import io.swarm4j.time.internal.SharedCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +19,18 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Implements {@link Doctor} on the data plane and the runtimes of this process. */
-public record DoctorApi(Host host) implements Doctor {
+/**
+ * Implements {@link Doctor} on the data plane and the runtimes of this process. Concurrent calls
+ * share their checks.
+ */
+public final class DoctorApi implements Doctor {
+  private final Host host;
+  private final SharedCall<List<Diagnosis>> checks = new SharedCall<>(() -> diagnose(false));
+  private final SharedCall<List<Diagnosis>> repairs = new SharedCall<>(() -> diagnose(true));
+
+  public DoctorApi(Host host) {
+    this.host = host;
+  }
 
   @Override
   public List<Diagnosis> check() {
@@ -28,7 +39,7 @@ public record DoctorApi(Host host) implements Doctor {
 
   @Override
   public CompletionStage<List<Diagnosis>> checkAsync() {
-    return UpdateCall.send(() -> host.forUsers(diagnose(false)));
+    return UpdateCall.send(() -> host.forUsers(checks.call()));
   }
 
   @Override
@@ -38,7 +49,7 @@ public record DoctorApi(Host host) implements Doctor {
 
   @Override
   public CompletionStage<List<Diagnosis>> repairAsync() {
-    return UpdateCall.send(() -> host.forUsers(diagnose(true)));
+    return UpdateCall.send(() -> host.forUsers(repairs.call()));
   }
 
   private CompletionStage<List<Diagnosis>> diagnose(boolean repair) {
@@ -73,7 +84,7 @@ public record DoctorApi(Host host) implements Doctor {
             host.state().logFailures().stream()
                 .map(why -> new Difference("the manager's log", "", Failures.message(why), ""))
                 .toList(),
-            SwarmFindings.of(Confinement.whole(view)));
+            SwarmFindings.of(Confinement.whole(view), host.options().capacity()));
     List<Notice> notices =
         peers.stream()
             .filter(Diagnosis::isHealthy)

@@ -7,6 +7,7 @@ import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
@@ -104,7 +105,9 @@ public enum Lookup {
   }
 
   Node node(State state, String key) {
-    return find("node", key, state.nodes(), Node::hostname);
+    Node meant =
+        state.confinedTo().isEmpty() ? byId(key, id -> state.node(NodeId.parse(id))) : null;
+    return meant != null ? meant : find("node", key, state.nodes(), Node::hostname);
   }
 
   Network network(State state, String key) {

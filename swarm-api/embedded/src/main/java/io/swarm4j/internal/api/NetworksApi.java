@@ -26,6 +26,7 @@ import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.ServiceIndex;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -141,7 +142,7 @@ public record NetworksApi(Host host) implements Networks {
       return false;
     }
     boolean waits = false;
-    for (Service service : state.services()) {
+    for (Service service : ServiceIndex.mayUse(state, network)) {
       if (uses(state, service, network)) {
         if (!service.isRemoved()) {
           // A service that still exists uses the network, so waiting would not free the network.
@@ -177,7 +178,7 @@ public record NetworksApi(Host host) implements Networks {
   private static void requireUnused(State state, Network network) {
     // Looks for users of the ingress network in all scopes, because the scopes share that network.
     State seen = network.spec().ingress() ? Confinement.whole(state) : state;
-    List<Service> services = new ArrayList<>(seen.services());
+    List<Service> services = new ArrayList<>(ServiceIndex.mayUse(seen, network));
     // Sorts removed services last, so that the error names a service that still exists if there is
     // one. A removed service releases the network without user action.
     services.sort(Comparator.comparing(Service::isRemoved));
@@ -250,12 +251,14 @@ public record NetworksApi(Host host) implements Networks {
 
   @Override
   public List<PoolUsage> usage(String network) {
-    return holdings().usage(get(network));
+    Network found = get(network);
+    return holdings(found).usage(found);
   }
 
   @Override
   public SortedMap<Ip, List<Id>> holders(String network) {
-    return holdings().of(get(network).id());
+    Network found = get(network);
+    return holdings(found).of(found.id());
   }
 
   /**
@@ -263,8 +266,8 @@ public record NetworksApi(Host host) implements Networks {
    * allocations. Any other caller sees those of all tenants too, because tenants also hold
    * addresses in the shared ingress network.
    */
-  private Holdings holdings() {
-    return Holdings.of((host.isTenant() ? host : host.whole()).view());
+  private Holdings holdings(Network network) {
+    return Holdings.on((host.isTenant() ? host : host.whole()).view(), network);
   }
 
   @Override

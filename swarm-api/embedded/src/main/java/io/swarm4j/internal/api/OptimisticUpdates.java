@@ -1,5 +1,6 @@
 package io.swarm4j.internal.api;
 
+import io.swarm4j.internal.Turns;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.State;
@@ -8,11 +9,13 @@ import io.swarm4j.store.View;
 import io.swarm4j.store.internal.Provisional;
 import io.swarm4j.time.internal.Failures;
 import io.swarm4j.write.internal.RequestContext;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The leader stores the function's result only if the spec is still the one that the function
  * received. Otherwise the function is called again with the current spec, so it may run several
- * times for one update. The only state is the latest pending update of each thread and object. This
- * class is thread-safe.
+ * times for one update. Updates that have lost a conflict {@linkplain Turns take turns}. The only
+ * state is the latest pending update of each thread and object. This class is thread-safe.
  */
 public final class OptimisticUpdates {
   private final Requests requests;
@@ -65,6 +68,11 @@ public final class OptimisticUpdates {
     /** Returns the newest state that this process has, without blocking. */
     View known();
 
+    /** Returns the scope in which names are resolved. */
+    String scope();
+
+    Turns turns();
+
     /**
      * Counts the memory of {@code data} as pending until the call completes, and returns the call.
      */
@@ -85,13 +93,37 @@ public final class OptimisticUpdates {
     CompletionStage<?> earlier = latest.get(origin);
     CompletionStage<T> result =
         earlier == null
-            ? attempt(context, update, known(update), 0)
+            ? begin(context, update)
             : earlier
                 .handle((value, failure) -> true)
-                .thenCompose(over -> attempt(context.renewed(), update, known(update), 0));
+                .thenCompose(over -> begin(context.renewed(), update));
     latest.put(origin, result);
     result.whenComplete((value, failure) -> latest.remove(origin, result));
     return result;
+  }
+
+  /**
+   * Makes a first attempt, unless other updates of the object are already waiting for their turns.
+   */
+  private <S, T> CompletionStage<T> begin(RequestContext context, Update<S, T> update) {
+    List<String> key = List.of(requests.scope(), update.object());
+    Supplier<CompletionStage<T>> inTurn =
+        () -> requests.turns().inTurn(key, context, own -> retry(own, update, known(update), 1));
+    return requests.turns().isTaken(key)
+        ? inTurn.get()
+        : attempt(context, update, known(update), _ -> inTurn.get());
+  }
+
+  @SuppressWarnings("unchecked") // Outdated always holds a spec of this update.
+  private <S, T> CompletionStage<T> retry(
+      RequestContext context, Update<S, T> update, @Nullable S seen, int conflicts) {
+    return context.mayRetry(conflicts)
+        ? attempt(
+            context,
+            update,
+            seen,
+            outdated -> retry(context, update, (S) outdated.present, conflicts + 1))
+        : CompletableFuture.failedFuture(contended(update));
   }
 
   private <S> @Nullable S known(Update<S, ?> update) {
@@ -104,12 +136,11 @@ public final class OptimisticUpdates {
     }
   }
 
-  @SuppressWarnings("unchecked") // Outdated always holds a spec of this update.
   private <S, T> CompletionStage<T> attempt(
-      RequestContext context, Update<S, T> update, @Nullable S seen, int conflicts) {
-    if (!context.mayRetry(conflicts)) {
-      return CompletableFuture.failedFuture(contended(update));
-    }
+      RequestContext context,
+      Update<S, T> update,
+      @Nullable S seen,
+      Function<Outdated, CompletionStage<T>> afterConflict) {
     UpdateCall call = new UpdateCall();
     Function<Function<Transaction, T>, CompletionStage<T>> compareAndSet =
         write ->
@@ -126,7 +157,7 @@ public final class OptimisticUpdates {
         .whenComplete((value, failure) -> call.end(failure == null))
         .exceptionallyCompose(failure ->
             Failures.cause(failure) instanceof Outdated outdated
-                ? attempt(context, update, (S) outdated.present, conflicts + 1)
+                ? afterConflict.apply(outdated)
                 : CompletableFuture.failedFuture(failure));
   }
 

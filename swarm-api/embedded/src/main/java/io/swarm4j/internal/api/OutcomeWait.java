@@ -21,10 +21,13 @@ import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,9 +54,18 @@ final class OutcomeWait {
    */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
+  /**
+   * The pause after an evaluation before a change causes the next one, as a multiple of the time
+   * that the evaluation has taken. A large stack would otherwise be evaluated for each of its many
+   * commits.
+   */
+  private static final int PAUSE_FACTOR = 8;
+
+  private static final Duration SHORT_EVALUATION = Duration.ofMillis(1);
+
   private final Host host;
   private final Loop loop;
-  private final List<ServiceId> services;
+  private final SequencedSet<ServiceId> services;
   private final Set<ServiceId> toComplete;
   private final Duration timeout;
   private final Duration steady;
@@ -62,6 +74,8 @@ final class OutcomeWait {
   private final MonotonicTime start;
   private AutoCloseable watch = () -> {};
   private Timer next = Timer.NONE;
+  private MonotonicTime pausedUntil;
+  private boolean checkPlanned;
   private boolean confirming;
   private boolean late;
   private final @Nullable PortWait ports;
@@ -86,10 +100,11 @@ final class OutcomeWait {
       @Nullable StuckStackDetector deadEnd) {
     this.host = host;
     this.loop = host.watches().loop();
-    this.services = services;
+    this.services = new LinkedHashSet<>(services);
     this.toComplete = toComplete;
     this.deadEnd = deadEnd;
     this.start = MonotonicTime.now(loop);
+    this.pausedUntil = start;
     this.timeout = Objects.requireNonNull(timeout, "timeout");
     this.steady = Objects.requireNonNull(steady, "steady");
     this.ports =
@@ -164,7 +179,7 @@ final class OutcomeWait {
       host.firstFailures()
           .note(
               commit.after(), changes.stream().filter(OutcomeWait.this::isOfAwaitedTask).toList());
-      check();
+      checkAfterPause();
     }
 
     @Override
@@ -231,6 +246,25 @@ final class OutcomeWait {
         && toComplete.contains(converged.service().id())
         && !converged.service().spec().mode().isJob()
         && converged.tasks() > 0;
+  }
+
+  private void checkAfterPause() {
+    MonotonicTime now = MonotonicTime.now(loop);
+    if (!pausedUntil.isAfter(now)) {
+      check();
+      MonotonicTime end = MonotonicTime.now(loop);
+      Duration took = now.until(end).minus(SHORT_EVALUATION);
+      pausedUntil =
+          end.plus(Collections.min(List.of(took.multipliedBy(PAUSE_FACTOR), POLL_INTERVAL)));
+    } else if (!checkPlanned) {
+      checkPlanned = true;
+      loop.schedule(
+          now.until(pausedUntil),
+          () -> {
+            checkPlanned = false;
+            checkAfterPause();
+          });
+    }
   }
 
   private void check() {

@@ -13,8 +13,8 @@ import io.swarm4j.model.TaskStatus;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -83,12 +83,12 @@ final class PortWait {
     return runningProbes > 0;
   }
 
-  private static List<Integer> targetPorts(Service service) {
+  private static Set<Integer> targetPorts(Service service) {
     ContainerSpec container = service.spec().task().container();
-    List<Integer> ports = new ArrayList<>();
+    Set<Integer> ports = new LinkedHashSet<>();
     if (container.health() == null && container.probes() == null) {
       for (PortSpec port : service.spec().endpoint().ports()) {
-        if (port.protocol() == PortSpec.Protocol.TCP && !ports.contains(port.target())) {
+        if (port.protocol() == PortSpec.Protocol.TCP) {
           ports.add(port.target());
         }
       }

@@ -2,10 +2,12 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.model.Reason;
 import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.orchestrator.internal.Capacity;
 import io.swarm4j.store.State;
 import io.swarm4j.volume.internal.VolumeFindings;
 import io.swarm4j.volume.internal.WriterWarnings;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -18,7 +20,7 @@ public final class SwarmFindings {
 
   private SwarmFindings() {}
 
-  static List<Difference> of(State state) {
+  static List<Difference> of(State state, Capacity capacity) {
     Stream<String> nodes =
         state.nodes().stream()
             .filter(node -> !node.trouble().isEmpty())
@@ -26,6 +28,10 @@ public final class SwarmFindings {
             .sorted();
     return Stream.of(
             nodes,
+            capacity.slotLimits(state).entrySet().stream()
+                .map(limit ->
+                    capacity.describeLimit(
+                        Objects.requireNonNull(state.service(limit.getKey())), limit.getValue())),
             allocations(state),
             VolumeFindings.all(state).stream(),
             WriterWarnings.findings(state).stream())

@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -49,6 +50,9 @@ public final class TaskAccess implements AutoCloseable {
   /** How long closing waits for the receivers of logs to take their last lines and their end. */
   private static final Duration LAST_DELIVERY = Duration.ofSeconds(2);
 
+  /** The number of commands that the blocking forms of {@code exec} run at a time in one scope. */
+  static final int MAX_COMMANDS = 256;
+
   private final Waiting waiting;
   private final Loop loop;
   private final @Nullable BlockingWork work;
@@ -62,6 +66,7 @@ public final class TaskAccess implements AutoCloseable {
   private final OpenOperations<OpenLog> readings;
   private final OpenOperations<PushedLogs> deliveries;
   private final ServiceConnections connections;
+  private final Semaphore commands = new Semaphore(MAX_COMMANDS, true);
 
   public TaskAccess(
       String name,
@@ -130,6 +135,11 @@ public final class TaskAccess implements AutoCloseable {
 
   TaskConsole console() {
     return console;
+  }
+
+  /** Returns the line in which the blocking forms of {@code exec} wait. */
+  Semaphore commands() {
+    return commands;
   }
 
   /** Replaces an open connection to a task with the connection that the caller gets. */

@@ -29,6 +29,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Tasks} by reading the committed state and opening streams to running tasks. */
@@ -125,8 +127,28 @@ public record TasksApi(Host host) implements Tasks {
 
   private int run(String task, ExecSpec spec, ExecStreams streams, Duration timeout) {
     UpdateCall.refuseBlocking();
+    Semaphore line = host.taskAccess().commands();
+    awaitTurn(line, timeout);
     try (Interaction run = exec(task, spec, streams)) {
       return await(run, timeout);
+    } finally {
+      line.release();
+    }
+  }
+
+  private static void awaitTurn(Semaphore line, Duration timeout) {
+    try {
+      if (!line.tryAcquire(Durations.bounded(timeout).toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new UnavailableException(
+            "the command was not started, because its scope has run its limit of "
+                + TaskAccess.MAX_COMMANDS
+                + " commands at once for "
+                + Durations.exact(timeout)
+                + "; run fewer commands at once, or use a longer timeout");
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new UnavailableException("interrupted before the command was started", interrupted);
     }
   }
 

@@ -18,6 +18,7 @@ import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.VersionedNames;
+import io.swarm4j.store.internal.ServiceIndex;
 import io.swarm4j.time.Ids;
 import io.swarm4j.write.internal.RequestContext;
 import java.time.Duration;
@@ -157,7 +158,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
             context,
             tx -> {
               PayloadVersion news = next(tx, spec).which();
-              for (Service service : users(tx, each -> Rotations.uses(tx, each, news))) {
+              for (Service service : users(tx.services(), each -> Rotations.uses(tx, each, news))) {
                 renew(tx, service, news);
               }
               return news;
@@ -201,7 +202,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   public List<String> users(String key) {
     State state = host.view();
     PayloadVersion which = find(Lookup.TO_READ, state, key).which();
-    return names(users(state, reference -> Rotations.uses(state, reference, which)));
+    return names(users(state.services(), reference -> Rotations.uses(state, reference, which)));
   }
 
   public void remove(String key) {
@@ -219,7 +220,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
               T present = find(Lookup.TO_CHANGE, tx, key);
               List<Service> users =
                   users(
-                      tx,
+                      ServiceIndex.mayUsePayload(tx, present),
                       reference -> {
                         VersionedPayload used = VersionedNames.payload(tx, reference);
                         return used != null && used.which().equals(present.which());
@@ -244,10 +245,8 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
     return services.stream().map(Service::name).sorted().toList();
   }
 
-  private static List<Service> users(State state, Predicate<PayloadReference> meant) {
-    return state.services().stream()
-        .filter(service -> ServiceWrites.refersTo(service, meant))
-        .toList();
+  private static List<Service> users(List<Service> candidates, Predicate<PayloadReference> meant) {
+    return candidates.stream().filter(service -> ServiceWrites.refersTo(service, meant)).toList();
   }
 
   public T get(String key) {

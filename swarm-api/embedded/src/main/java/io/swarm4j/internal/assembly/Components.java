@@ -26,6 +26,7 @@ import io.swarm4j.orchestrator.RestartSupervisor;
 import io.swarm4j.orchestrator.ServiceOrchestrator;
 import io.swarm4j.orchestrator.TaskReaper;
 import io.swarm4j.orchestrator.Updater;
+import io.swarm4j.orchestrator.internal.Capacity;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.scheduler.Rebalancer;
 import io.swarm4j.scheduler.Scheduler;
@@ -62,10 +63,11 @@ public final class Components {
       Log log,
       ManagerNetwork network,
       PlacementOptions placement,
+      Capacity capacity,
       List<Reconciler> first,
       BooleanSupplier closing) {
     List<Reconciler> all = new ArrayList<>(first);
-    all.addAll(of(network.allocation(), placement, closing));
+    all.addAll(of(network.allocation(), placement, capacity, closing));
     all.add(new DataWaitWarnings());
     Eligibility eligibility = new Eligibility(placement.filters());
     ManagerAssembly assembly =
@@ -82,12 +84,16 @@ public final class Components {
   }
 
   /** Creates the standard reconcilers that every manager runs, in their order of execution. */
-  public static List<Reconciler> of(AllocatorOptions allocation, PlacementOptions placement) {
-    return of(allocation, placement, () -> false);
+  public static List<Reconciler> of(
+      AllocatorOptions allocation, PlacementOptions placement, Capacity capacity) {
+    return of(allocation, placement, capacity, () -> false);
   }
 
   private static List<Reconciler> of(
-      AllocatorOptions allocation, PlacementOptions placement, BooleanSupplier closing) {
+      AllocatorOptions allocation,
+      PlacementOptions placement,
+      Capacity capacity,
+      BooleanSupplier closing) {
     RestartSupervisor restarts = new RestartSupervisor();
     Eligibility eligibility = new Eligibility(placement.filters());
     Scheduler scheduler = new Scheduler(placement);
@@ -105,7 +111,7 @@ public final class Components {
         // updater pause an update, they then already see the pause.
         new Updater(restarts),
         new RequestStarter(eligibility, closing),
-        new ServiceOrchestrator(restarts),
+        new ServiceOrchestrator(restarts, capacity),
         new DependencyGate(),
         new ConstraintEnforcer(restarts),
         new Allocator(allocation),

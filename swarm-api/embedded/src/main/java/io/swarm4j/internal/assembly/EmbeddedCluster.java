@@ -223,6 +223,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
               logs.get(i),
               network,
               options.placement(),
+              options.capacity(),
               first,
               () -> closing));
       if (logs.get(i) instanceof ReplicatedLog) {

@@ -50,24 +50,31 @@ final class Blockers {
    * dependency, or an empty string otherwise.
    */
   String pause(View view, Service service) {
+    if (view.nodes().stream().noneMatch(Blockers::isPaused)) {
+      return "";
+    }
     String dependency = blockedDependency(view, service, this::pausedNodes, new HashSet<>());
     return dependency.isEmpty() ? pausedNodes(view, service) : dependency;
   }
 
   private static String blockedDependency(
       View view, Service service, BiFunction<View, Service, String> cause, Set<ServiceId> seen) {
-    if (service.spec().task().dependsOn().isEmpty() || !seen.add(service.id())) {
+    if (service.spec().task().dependsOn().isEmpty()
+        || !seen.add(service.id())
+        || !waits(view, service)) {
       return "";
     }
     for (Dependency dependency : service.spec().task().dependsOn()) {
       View own = view.in(service.scope());
       Service other = own.serviceNamed(dependency.service());
-      if (other == null || ComposeProject.isOptional(service.spec(), dependency)) {
+      if (other == null
+          || ComposeProject.isOptional(service.spec(), dependency)
+          || DependencyGate.isMet(own, dependency)) {
         continue;
       }
       String direct = cause.apply(view, other);
       String failure = direct.isEmpty() ? blockedDependency(view, other, cause, seen) : direct;
-      if (!failure.isEmpty() && !DependencyGate.isMet(own, dependency) && waits(view, service)) {
+      if (!failure.isEmpty()) {
         return "it depends on " + dependency.service() + ": " + failure;
       }
     }

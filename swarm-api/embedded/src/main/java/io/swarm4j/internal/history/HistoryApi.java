@@ -27,7 +27,7 @@ import java.util.function.Predicate;
  * Implements {@link History}. The swarm's state includes a record of its recent commits, and this
  * class reconstructs earlier states by undoing these commits, newest first.
  */
-public record HistoryApi(Present host) implements History {
+public record HistoryApi(Present host, ServiceEntries services) implements History {
 
   /** Supplies the current state, whose history is read. */
   @FunctionalInterface
@@ -51,7 +51,10 @@ public record HistoryApi(Present host) implements History {
 
   @Override
   public List<HistoryEntry> ofService(String service) {
-    return found("service", Service.class, service, View::services, (view, each) -> each.name());
+    List<HistoryEntry> known = services.find(host.view(), service);
+    return known != null && !known.isEmpty()
+        ? known
+        : found("service", Service.class, service, View::services, (view, each) -> each.name());
   }
 
   @Override

@@ -115,7 +115,9 @@ public final class DryRun implements AutoCloseable {
     loop = time.newLoop("plan");
     store = new Store(loop, MemoryLog.startingAt(Confinement.whole(start)));
     List<Reconciler> components =
-        new ArrayList<>(Components.of(EmbeddedNetwork.allocation(options), options.placement()));
+        new ArrayList<>(
+            Components.of(
+                EmbeddedNetwork.allocation(options), options.placement(), options.capacity()));
     // Omits the reconciler that deletes expired transaction receipts. It would load every receipt,
     // and does not affect the result of the dry run.
     components.removeIf(Receipts.class::isInstance);

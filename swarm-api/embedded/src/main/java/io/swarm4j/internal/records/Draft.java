@@ -302,6 +302,17 @@ final class Draft {
   }
 
   /**
+   * Returns the first matching object that the user's function has both read and written, or null.
+   */
+  Premise.@Nullable Key firstModified(Predicate<Premise.Key> matches) {
+    return reads.keySet().stream()
+        .filter(targets::contains)
+        .filter(matches)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /**
    * Returns whether {@code tx} is this draft's private copy of the state, rather than the
    * transaction that commits. The requested writes are also applied to that copy, so that the
    * user's function can read its own writes.

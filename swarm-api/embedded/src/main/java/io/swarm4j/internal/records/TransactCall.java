@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The user's function runs on a snapshot, outside the control loop, and runs again whenever the
  * commit finds that something it read has changed. The commit stores a receipt under the request
- * id, so it can safely be resent if its response is lost. Under heavy contention, the call fails
- * when its deadline expires.
+ * id, so it can safely be resent if its response is lost. After a conflict, the call waits for its
+ * {@linkplain Turns turn} at the object that has changed. It fails if other writers still win until
+ * its deadline.
  *
  * <p>The steps of a call run sequentially, but not always on the same thread.
  */
@@ -49,13 +50,14 @@ public final class TransactCall {
   private final @Nullable String content;
   private final Consumer<? super TransactionApi> work;
   private final Chance chance;
-  private final RequestContext context;
+  private volatile RequestContext context;
   private final CompletableFuture<Long> result = new CompletableFuture<>();
   private volatile @Nullable Throwable thrown;
   private volatile @Nullable Premise changedRead;
   private CommitOrder.@Nullable Place place;
   private int conflicts;
   private boolean passedBarrier;
+  private boolean hasTurn;
 
   /**
    * The result of a commit attempt.
@@ -281,6 +283,24 @@ public final class TransactCall {
     result.completeExceptionally(failure);
   }
 
+  private void retryInTurn(Premise.Key object) {
+    hasTurn = true;
+    var _ =
+        host.turns()
+            .inTurn(
+                object,
+                context,
+                renewed -> {
+                  context = renewed;
+                  offLoop(() -> attempt(false));
+                  return result;
+                })
+            .exceptionally(failure -> {
+              result.completeExceptionally(Failures.cause(failure));
+              return 0L;
+            });
+  }
+
   /** Commits the writes of one run of the user's function. */
   private final class Commit implements PendingCommit {
     private final UpdateCall call;
@@ -334,6 +354,14 @@ public final class TransactCall {
     }
 
     private void send() {
+      Premise.Key contested =
+          hasTurn || guard.hasWritten() ? null : draft.firstModified(host.turns()::isTaken);
+      if (contested != null) {
+        call.end(false);
+        conflicts++;
+        retryInTurn(contested);
+        return;
+      }
       draft
           .<Outcome>submit(pins -> tx -> write(tx, pins))
           .whenComplete((outcome, failure) -> {
@@ -355,6 +383,8 @@ public final class TransactCall {
         result.complete(revision);
       } else if (!context.mayRetry(++conflicts)) {
         result.completeExceptionally(contended());
+      } else if (!hasTurn && changedRead instanceof Premise changed) {
+        retryInTurn(changed.key());
       } else {
         offLoop(() -> attempt(false));
       }

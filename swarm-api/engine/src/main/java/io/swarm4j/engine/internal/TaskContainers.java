@@ -102,6 +102,11 @@ public record TaskContainers(
     return self == null ? everywhere() : on(self);
   }
 
+  /** Checks whether a task is among those of {@link #here}. */
+  public boolean hasContainerHere(Task task) {
+    return task.status().container() != null && isHere(task);
+  }
+
   public List<Task> on(NodeId node) {
     return view.tasksOn(node).stream().filter(task -> task.status().container() != null).toList();
   }

@@ -17,6 +17,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.Macvlan;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.ServiceIndex;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -216,7 +217,7 @@ public final class NetworkJson {
    */
   public static void addServices(ObjectNode node, Network network, View view) {
     ObjectNode services = node.putObject("Services");
-    for (Service service : view.services()) {
+    for (Service service : ServiceIndex.mayUse(view, network)) {
       ArrayNode tasks = Json.array();
       for (Task task : view.tasksOf(service.id())) {
         Node host = task.nodeId() == null ? null : view.node(task.nodeId());
@@ -245,9 +246,9 @@ public final class NetworkJson {
    * Adds the {@code Peers} field to a network's JSON. It lists the nodes that have tasks on the
    * network.
    */
-  public static void addPeers(ObjectNode node, Network network, View view) {
+  public static void addPeers(ObjectNode node, Network network, List<Task> tasks, View view) {
     Map<String, String> peers = new TreeMap<>();
-    for (Task task : view.tasks()) {
+    for (Task task : tasks) {
       boolean isOn =
           task.holdsNode()
               && task.attachments().stream().anyMatch(at -> at.network().equals(network.id()));

@@ -61,6 +61,7 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.ManageRequest;
 import io.swarm4j.node.internal.rpc.NodeServer;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.orchestrator.RoleChanges;
+import io.swarm4j.orchestrator.internal.Capacity;
 import io.swarm4j.orchestrator.internal.StorageFencing;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.security.NodeIdentity;
@@ -205,6 +206,7 @@ public final class ManagerPart implements AutoCloseable {
                       group.log(),
                       network,
                       settings.placement(),
+                      Capacity.ofNode(settings.time()),
                       first,
                       () -> node.isClosed() && group.isOnlyMember()));
       manager = assembly.manager();

@@ -3,6 +3,7 @@ package io.swarm4j.network.dataplane.kernel;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.PortSpec.Protocol;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
+import io.swarm4j.store.internal.OpenFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
@@ -86,7 +87,9 @@ final class PortReservations implements AutoCloseable {
    * at 127.0.0.1.
    */
   private @Nullable NetworkChannel reserve(PublishedPort port) {
-    if (port.bind() != null) {
+    if (sockets.size() >= OpenFiles.UNCHECKED && sockets.size() >= OpenFiles.limit() / 2) {
+      return null; // The port works without a reservation, but the node needs descriptors.
+    } else if (port.bind() != null) {
       return bind(port, port.bind());
     }
     NetworkChannel everywhere = port.port() == NAME_SERVER_PORT ? null : bind(port, ANY);

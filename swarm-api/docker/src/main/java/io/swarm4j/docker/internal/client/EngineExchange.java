@@ -13,12 +13,15 @@ import java.io.OutputStream;
 import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
@@ -69,6 +72,7 @@ final class EngineExchange implements DockerHttpClient.Response {
   // These fields are guarded by this object's monitor.
   private Closeable socket = () -> {};
   private Timer deadline = Timer.NONE;
+  private @Nullable Semaphore turn;
   private boolean closed;
 
   /** Thrown if the engine has refused a request before it had received the whole body. */
@@ -93,6 +97,32 @@ final class EngineExchange implements DockerHttpClient.Response {
     this.limitsSilence = !kind.isCall();
     this.timers = timers;
     this.onClose = onClose;
+  }
+
+  /** Waits until this request may be sent, for at most its deadline. */
+  void awaitTurn(Semaphore line) throws IOException {
+    if (kind != RequestKind.CALL || EngineThreads.isUrgent()) {
+      return;
+    }
+    try {
+      if (!line.tryAcquire(
+          limit.isZero() ? Long.MAX_VALUE : limit.toNanos(), TimeUnit.NANOSECONDS)) {
+        throw timeout();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new ClosedByInterruptException();
+    }
+    synchronized (this) {
+      turn = line;
+    }
+  }
+
+  private synchronized void endTurn() {
+    if (turn != null) {
+      turn.release();
+      turn = null;
+    }
   }
 
   void connect(EngineAddress address, @Nullable SSLContext tls) throws IOException {
@@ -168,6 +198,7 @@ final class EngineExchange implements DockerHttpClient.Response {
                   : new ContentLengthInputStream(input, in, length);
       body = new Input(content, false);
       response = head;
+      endTurn();
       limitsSilence &= !kind.hasEndlessBody() || status >= 300;
     } catch (HttpException invalid) {
       throw new ProtocolException(
@@ -210,6 +241,7 @@ final class EngineExchange implements DockerHttpClient.Response {
       deadline.cancel();
       open = socket;
     }
+    endTurn();
     EngineConnection.endStream(open);
     onClose.accept(this);
   }

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -18,14 +19,22 @@ import org.jspecify.annotations.Nullable;
  * never meets a connection that the engine or a proxy has closed for being idle. The price is a TLS
  * handshake for each request to a remote engine. No request is repeated here.
  *
+ * <p>{@linkplain RequestKind#CALL Short requests} wait in line, so that a burst of calls cannot
+ * make it look silent. A request keeps its place until the head of its response has arrived.
+ * {@linkplain EngineThreads#urgent Urgent} requests skip the line.
+ *
  * <p>This class is thread-safe, and its requests block.
  */
 final class EngineHttp implements DockerHttpClient {
+  /** The number of requests from the line that the engine works on at a time. */
+  static final int MAX_SHORT_REQUESTS = 32;
+
   private final EngineAddress address;
   private final @Nullable SSLContext tls;
   private final Duration limit;
   private final Loop timers;
   private final Set<EngineExchange> open = ConcurrentHashMap.newKeySet();
+  private final Semaphore line = new Semaphore(MAX_SHORT_REQUESTS, true);
   private volatile boolean closed;
 
   /**
@@ -49,6 +58,7 @@ final class EngineHttp implements DockerHttpClient {
       if (closed) {
         throw new IllegalStateException("the connection to the container engine is closed");
       }
+      exchange.awaitTurn(line);
       exchange.connect(address, tls);
       return exchange;
     } catch (IOException | RuntimeException failure) {

@@ -9,6 +9,7 @@ import io.swarm4j.docker.RegistryCredentials;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineDescription;
 import io.swarm4j.docker.internal.client.EngineSilence;
+import io.swarm4j.docker.internal.client.EngineThreads;
 import io.swarm4j.docker.internal.image.EngineImages;
 import io.swarm4j.docker.internal.image.PulledImages;
 import io.swarm4j.time.Loop;
@@ -34,6 +35,7 @@ public final class ContainerTools implements AutoCloseable {
   private final EngineImages images;
   private final Loop loop;
   private final BlockingWork work;
+  private final BlockingWork urgent;
   private final EngineSilence silence;
   private final HostNames hostNames;
   private final OpenOperations<Interaction> commands = new OpenOperations<>();
@@ -63,9 +65,10 @@ public final class ContainerTools implements AutoCloseable {
         new EngineImages(
             engine, time, policy, credentials, pulled, () -> description.latest().hostname());
     this.loop = time.newLoop("swarm-docker-runtime");
-    this.work = new BlockingWork(time, "swarm-docker-work", loop);
+    this.work = EngineThreads.ordinary(time, "swarm-docker-work", loop, engine.address());
+    this.urgent = EngineThreads.urgent(time, "swarm-docker-urgent", loop);
     this.hostNames = new HostNames(loop);
-    this.silence = new EngineSilence(engine, loop, work);
+    this.silence = new EngineSilence(engine, loop, urgent);
   }
 
   public EngineConnection engine() {
@@ -104,6 +107,11 @@ public final class ContainerTools implements AutoCloseable {
   /** Returns the executor for the blocking calls. */
   public BlockingWork work() {
     return work;
+  }
+
+  /** Returns the executor for the calls that must not be late. See {@link EngineThreads#urgent}. */
+  public BlockingWork urgent() {
+    return urgent;
   }
 
   /**
@@ -148,6 +156,7 @@ public final class ContainerTools implements AutoCloseable {
     closed = true;
     killCommands();
     work.close();
+    urgent.close();
     loop.close();
     engine.close();
   }

@@ -21,6 +21,7 @@ import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.time.internal.Callbacks;
+import io.swarm4j.time.internal.SharedCall;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -54,6 +55,7 @@ public abstract class EngineTask extends SteppedContainer implements EngineConta
   private static final Duration RESUME_RETRY = Duration.ofMillis(500);
 
   protected final ContainerTools tools;
+  private final SharedCall<Usage> usages = new SharedCall<>(this::measure);
   protected final String name;
   protected final LastUsage lastUsage = new LastUsage();
 
@@ -166,7 +168,7 @@ public abstract class EngineTask extends SteppedContainer implements EngineConta
       return CompletableFuture.completedFuture(last);
     }
     return tools
-        .work()
+        .urgent()
         .callWithin(timeout, () -> runProbe(probe, timeout), () -> ProbeResult.late(timeout))
         .exceptionally(failure -> new ProbeResult(false, 1, EngineFailures.text(failure)))
         .thenApply(result -> {
@@ -341,6 +343,10 @@ public abstract class EngineTask extends SteppedContainer implements EngineConta
 
   @Override
   public CompletionStage<Usage> usage() {
+    return meter() == null ? CompletableFuture.completedFuture(lastUsage.ofEnded()) : usages.call();
+  }
+
+  private CompletionStage<Usage> measure() {
     ContainerMeter meter = meter();
     return meter == null
         ? CompletableFuture.completedFuture(lastUsage.ofEnded())

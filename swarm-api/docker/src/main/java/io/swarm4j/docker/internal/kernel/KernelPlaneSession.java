@@ -144,7 +144,7 @@ public final class KernelPlaneSession {
     host.moved(); // Reads the interfaces now, so that the node usually registers with them.
 
     if (tools.engine().isPodman()) {
-      tools.work().execute(this::enableForwarding);
+      tools.urgent().execute(this::enableForwarding);
     }
   }
 

@@ -313,7 +313,12 @@ final class PodTask extends EngineTask {
 
   private void inBackground(Step step) {
     Callbacks.whenComplete(
-        onWorker(step),
+        tools
+            .urgent()
+            .call(() -> {
+              step.run();
+              return true;
+            }),
         (done, failure) -> {
           if (failure != null) {
             LOG.debug("a call to the engine for task={} has failed", context.name(), failure);

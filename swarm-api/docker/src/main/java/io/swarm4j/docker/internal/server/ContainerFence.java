@@ -86,7 +86,7 @@ record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required, 
         container);
     var _ =
         tools
-            .work()
+            .urgent()
             .call(() -> {
               guard.finish();
               killAll(processes(container));

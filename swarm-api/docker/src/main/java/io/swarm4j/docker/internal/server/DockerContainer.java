@@ -185,7 +185,7 @@ final class DockerContainer extends EngineTask
     this.fence =
         new ContainerFence(
             tools,
-            new LeaseGuard(name, tools.work()),
+            new LeaseGuard(name, tools.urgent()),
             FenceLabels.isSingleWriter(context.service()),
             false);
     this.guard = new ContainerGuard(task(), server, lifecycle, fence::isGuarded);
@@ -205,7 +205,7 @@ final class DockerContainer extends EngineTask
     this.context = null;
     this.adopted = found;
     this.lifecycle = new ContainerLifecycle(Progress.STARTED);
-    this.fence = ContainerFence.ofAdopted(tools, new LeaseGuard(name, tools.work()), found);
+    this.fence = ContainerFence.ofAdopted(tools, new LeaseGuard(name, tools.urgent()), found);
     this.guard = new ContainerGuard(task, server, lifecycle, fence::isGuarded);
     this.ranOnThisKernel = fence.hasFormerGuard(found.getId());
     guard.adopted(found);
@@ -266,7 +266,7 @@ final class DockerContainer extends EngineTask
                         leaseGuard::retire); // The task may have ended before the guard was armed.
                 awaitsUnmount = fence.mayMountDisk(status.id());
               },
-              tools.work());
+              tools.urgent());
     }
   }
 
@@ -1082,7 +1082,10 @@ final class DockerContainer extends EngineTask
 
   @Override
   public CompletionStage<Interaction> connect(int port, ExecStreams streams) {
-    return whileRunning(() -> sockets().connect(port, streams));
+    // The socket is opened in the network namespace of its thread, which must be a platform thread.
+    return isRunning()
+        ? tools.urgent().call(() -> sockets().connect(port, streams))
+        : CompletableFuture.failedFuture(notRunning());
   }
 
   @Override

@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.docker.Warnings;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.VirtualTime;
 import io.swarm4j.time.internal.ForwardingLoop;
@@ -26,6 +29,8 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -160,6 +165,33 @@ class EngineDeadlinesTest {
     waiting.interrupt();
 
     assertThatThrownBy(opening::get).cause().hasMessageContaining("was interrupted");
+  }
+
+  @Test
+  void shortRequestsWaitInLineButAnUrgentOneDoesNot() throws Exception {
+    EngineConnection engine = connect();
+    List<SocketChannel> unanswered = new ArrayList<>();
+    for (int i = 0; i < EngineHttp.MAX_SHORT_REQUESTS; i++) {
+      begin(() -> engine.get("/info", Map.of()));
+      unanswered.add(answer(""));
+    }
+    FutureTask<?> late = new FutureTask<>(() -> engine.get("/info", Map.of()));
+    Thread waiting = Thread.ofPlatform().daemon().start(late);
+    while (waiting.getState() != Thread.State.TIMED_WAITING) {
+      Thread.onSpinWait();
+    }
+    BlockingWork urgent = resources.own(EngineThreads.urgent(new RealTime(), "urgent", timers));
+
+    Future<Integer> stop =
+        urgent.call(() ->
+            engine.post("/containers/web/kill", JsonNodeFactory.instance.objectNode()).status());
+    answer("HTTP/1.1 204 No Content\r\n\r\n");
+    assertThat(stop.get()).isEqualTo(204);
+    assertThat(late).isNotDone();
+
+    unanswered.getFirst().close();
+    answer("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}");
+    assertThat(late.get()).isNotNull();
   }
 
   @ParameterizedTest

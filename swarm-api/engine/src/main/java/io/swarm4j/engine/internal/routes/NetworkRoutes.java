@@ -28,11 +28,13 @@ import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.internal.Macvlan;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.ipam.Holdings;
 import io.swarm4j.network.ipam.PoolUsage;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.ServiceIndex;
 import io.swarm4j.time.internal.Failures;
 import java.time.Instant;
 import java.util.List;
@@ -113,7 +115,7 @@ public final class NetworkRoutes {
   /** Returns whether no service refers to the network. */
   private static boolean isDangling(Network network, @Nullable Swarm swarm) {
     return swarm == null
-        || swarm.view().services().stream()
+        || ServiceIndex.mayUse(swarm.view(), network).stream()
             .filter(service -> !service.isRemoved())
             .flatMap(service -> service.spec().task().networks().stream())
             .noneMatch(wish -> network.equals(NetworkLookup.find(swarm.view(), wish.network())));
@@ -147,11 +149,20 @@ public final class NetworkRoutes {
     Swarm swarm = known == null ? access.member() : access.local();
     Network network = known == null ? find(swarm, name) : known;
     ObjectNode json = NetworkJson.write(network);
-    NetworkJson.addPeers(json, network, swarm.view());
+    View view = swarm.view();
+    List<Task> tasks =
+        ServiceIndex.mayUse(view, network).stream()
+            .flatMap(service -> view.tasksOf(service.id()).stream())
+            .toList();
+    NetworkJson.addPeers(json, network, tasks, view);
     if (call.query().flag("verbose")) {
       NetworkJson.addServices(json, network, swarm.view());
     }
-    NetworkJson.addContainers(json, network, TaskContainers.of(access).here(), swarm.view());
+    NetworkJson.addContainers(
+        json,
+        network,
+        tasks.stream().filter(TaskContainers.of(access)::hasContainerHere).toList(),
+        view);
     if (call.version().hasAdditionsOf(52) && known == null && access.isManager()) {
       addStatus(json, network, swarm.view());
     }
@@ -164,7 +175,7 @@ public final class NetworkRoutes {
    */
   private static void addStatus(ObjectNode json, Network network, View view) {
     ObjectNode subnets = json.putObject("Status").putObject("IPAM").putObject("Subnets");
-    List<PoolUsage> usage = Holdings.of(view).usage(network);
+    List<PoolUsage> usage = Holdings.on(view, network).usage(network);
     for (int i = 0; i < usage.size(); i++) {
       IpPool pool = network.pools().get(i);
       int fixed = (pool.subnet().address().isV4() ? 3 : 2) + pool.reserved().size();

@@ -1,8 +1,7 @@
 package io.swarm4j.node.internal.membership;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import io.swarm4j.model.ConflictException;
-import java.lang.management.ManagementFactory;
+import io.swarm4j.store.internal.OpenFiles;
 import java.util.function.LongSupplier;
 
 /**
@@ -33,14 +32,7 @@ record NodeLimit(long heapBytes, LongSupplier openFiles) {
   private static final int UNCHECKED_NODES = 100;
 
   static NodeLimit ofThisProcess() {
-    return new NodeLimit(Runtime.getRuntime().maxMemory(), NodeLimit::openFileLimit);
-  }
-
-  private static long openFileLimit() {
-    return ModuleLayer.boot().findModule("jdk.management").isPresent()
-            && ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean os
-        ? os.getMaxFileDescriptorCount()
-        : Long.MAX_VALUE;
+    return new NodeLimit(Runtime.getRuntime().maxMemory(), OpenFiles::limit);
   }
 
   /**
