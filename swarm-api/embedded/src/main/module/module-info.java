@@ -20,6 +20,8 @@ module io.swarm4j {
       io.swarm4j.server;
   exports io.swarm4j.internal.assembly to
       io.swarm4j.node;
+  exports io.swarm4j.internal.explain to
+      io.swarm4j.engine;
   exports io.swarm4j.internal.jobs to
       io.swarm4j.spring;
   exports io.swarm4j.internal.network to

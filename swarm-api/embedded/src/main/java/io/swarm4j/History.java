@@ -86,7 +86,7 @@ public interface History {
 
   /**
    * Reconstructs the services, nodes, tasks and volumes as they were at a point in time. The limits
-   * of {@link #at(long)} apply.
+   * of {@link #at(long)} apply, except that each job has the runs that it had at that time.
    *
    * @param time the point in time
    * @return a snapshot of the past state

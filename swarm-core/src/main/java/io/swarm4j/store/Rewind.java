@@ -5,6 +5,7 @@ import io.swarm4j.model.Internal;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.history.Step;
 import io.swarm4j.store.history.Undo;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -119,5 +120,15 @@ public final class Rewind {
    */
   public View state(long revision) {
     return seen.withSameConfinement(StoreTransaction.past(startState.tables(), revision, past));
+  }
+
+  /**
+   * Returns the earlier state like {@link #state(long)}, but with the runs of jobs and the times of
+   * the tasks' last changes as they were at {@code time}.
+   */
+  public View state(long revision, Instant time) {
+    View then = StoreTransaction.past(startState.tables(), revision, past);
+    return seen.withSameConfinement(
+        StoreTransaction.past(then.tables(), revision, PastProgress.at(time, then)));
   }
 }

@@ -12,6 +12,7 @@ import io.swarm4j.internal.api.TaskAccess;
 import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.internal.api.Watches;
 import io.swarm4j.internal.explain.Convergences;
+import io.swarm4j.internal.explain.Judgements;
 import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.internal.history.ServiceEntries;
 import io.swarm4j.internal.jobs.RequestIds;
@@ -468,6 +469,11 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   public Convergences convergenceOf(View view, @Nullable Service service, Duration steady) {
     List<PortProblem> ports = service == null ? List.of() : portProblems(service);
     return new Convergences(view, ports, placement, now(), steady);
+  }
+
+  /** Returns the judgements of a state at the current time. */
+  public Judgements judgementsOf(View view) {
+    return new Judgements(view, now(), placement, network.portProblems(), this::portProblems);
   }
 
   /**

@@ -2,9 +2,13 @@ package io.swarm4j.internal;
 
 import io.swarm4j.Program;
 import io.swarm4j.Swarm;
+import io.swarm4j.internal.explain.Judgements;
+import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import java.lang.invoke.MethodHandles;
+import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -72,5 +76,22 @@ public final class SwarmInternals {
   /** Returns the losses that the containers of a swarm have suffered. */
   public static Losses lossesOf(Swarm swarm) {
     return Objects.requireNonNull(hosts).apply(swarm).options().losses();
+  }
+
+  /** Returns the judgements of the latest state that this process knows. */
+  public static Judgements judgementsOf(Swarm swarm) {
+    return Objects.requireNonNull(hosts).apply(swarm).judgementsOf(swarm.knownView());
+  }
+
+  /**
+   * Returns the judgements of the state at a past time. They name no problems of ports, which the
+   * history does not record.
+   *
+   * @throws io.swarm4j.model.NotFoundException if the history begins after that time
+   */
+  public static Judgements judgementsAt(Swarm swarm, Instant time) {
+    PlacementModels placement = Objects.requireNonNull(hosts).apply(swarm).placement();
+    return new Judgements(
+        swarm.knownHistory().at(time), time, placement, List.of(), service -> List.of());
   }
 }

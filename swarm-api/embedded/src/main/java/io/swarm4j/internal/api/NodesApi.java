@@ -13,7 +13,6 @@ import io.swarm4j.internal.admission.LabelCheck;
 import io.swarm4j.internal.admission.ManagerQuorum;
 import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.internal.explain.LeavingTasks;
-import io.swarm4j.internal.explain.NodeExplainer;
 import io.swarm4j.internal.plan.DryRun;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Drain;
@@ -287,8 +286,7 @@ public record NodesApi(Host host) implements Nodes {
 
   @Override
   public NodeAccount explain(Node node, View state) {
-    return new NodeExplainer(state, host.network().portProblems(), host.placement(), host.now())
-        .account(node);
+    return host.judgementsOf(state).of(node);
   }
 
   @Override

@@ -9,8 +9,6 @@ import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.internal.InterruptibleCommand;
 import io.swarm4j.internal.CollectedOutput;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.explain.PlacementModels;
-import io.swarm4j.internal.explain.TaskExplainer;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
@@ -25,7 +23,6 @@ import io.swarm4j.stream.LogSource;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -56,10 +53,7 @@ public record TasksApi(Host host) implements Tasks {
 
   @Override
   public Explanation explain(Task task, View state) {
-    PlacementModels placement = host.placement();
-    Instant now = host.now();
-    return PlacementModels.shown(placement.explain(task, state, now), state)
-        .withAccount(new TaskExplainer(state, placement, now).account(task));
+    return host.judgementsOf(state).of(task);
   }
 
   @Override

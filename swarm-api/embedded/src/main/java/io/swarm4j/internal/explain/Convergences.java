@@ -185,14 +185,16 @@ public record Convergences(
           return stopped(service, paused(service, update), update.startedAt());
         }
         case ROLLBACK_COMPLETED -> {
-          RolloutRecord rollback = service.rollouts().get(0);
-          if (rollback.kind() == RolloutRecord.Kind.AUTOMATIC_ROLLBACK) {
-            // An automatic rollback always follows the record of the roll-out that has failed.
-            String cause = service.rollouts().get(1).cause();
+          // An automatic rollback follows the record of the roll-out that has failed. A state from
+          // the history lacks these records if the service has dropped them since.
+          List<RolloutRecord> records = service.rollouts();
+          if (records.size() > 1
+              && records.get(0).kind() == RolloutRecord.Kind.AUTOMATIC_ROLLBACK) {
+            String cause = records.get(1).cause();
             return new Verdict(
                 Standing.ROLLED_BACK,
                 cause,
-                rollback.startedAt(),
+                records.get(0).startedAt(),
                 new Convergence.RolledBack(service, cause));
           }
         }

@@ -3,6 +3,8 @@ package io.swarm4j.internal.explain;
 import io.swarm4j.model.TaskState;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats counts, task states and durations for messages. */
 public final class Sentences {
@@ -25,6 +27,11 @@ public final class Sentences {
   /** Formats a number of tasks as {@code no tasks}, {@code 1 task} or {@code 3 tasks}. */
   public static String tasks(int count) {
     return count == 0 ? "no tasks" : count == 1 ? "1 task" : count + " tasks";
+  }
+
+  /** Joins the clauses that are not empty with semicolons. */
+  static String clauses(String... clauses) {
+    return Stream.of(clauses).filter(clause -> !clause.isEmpty()).collect(Collectors.joining("; "));
   }
 
   /** Formats the progress of a node drain, for example as {@code 1 of 3 tasks has left}. */

@@ -108,12 +108,14 @@ public final class ServiceProblems {
     proven = proven && !TaskTally.stableAt(view, service, tasks, steady).isAfter(now);
     if (failed != null && !proven) {
       TaskStatus shown = TaskErrors.forExplanation(view, failed);
-      add(failed.withStatus(shown), WaitReasons.error(shown) + checkOutput(failed));
+      add(
+          failed.withStatus(shown),
+          Sentences.clauses(WaitReasons.error(shown), checkOutput(failed)));
     }
     for (Task task : tasks) {
       if (task.isDesiredAlive() && task != failed && !task.state().isTerminal()) {
         if (!task.status().isServing()) {
-          add(task, waits.of(task) + checkOutput(task) + earlyExit(tasks, task));
+          add(task, Sentences.clauses(waits.of(task), checkOutput(task), earlyExit(tasks, task)));
         } else if (!TaskTally.runs(view, service, task)) {
           add(task, superseded(task));
         } else if (!proven) {
@@ -134,14 +136,14 @@ public final class ServiceProblems {
     int index = tasks.indexOf(task);
     boolean exited = index > 0 && tasks.get(index - 1).state() == TaskState.COMPLETE;
     return exited && !service.spec().mode().isJob()
-        ? "; the previous task exited with code 0, but the tasks of a service must keep running"
+        ? "the previous task exited with code 0, but the tasks of a service must keep running"
             + " (Java code can call JvmTask.awaitStop), or the service must be a job"
         : "";
   }
 
   private String checkOutput(Task task) {
     String output = TaskErrors.checkOutput(view, task);
-    return output.isEmpty() ? "" : "; its health check says: " + output;
+    return output.isEmpty() ? "" : "its health check says: " + output;
   }
 
   private String superseded(Task task) {

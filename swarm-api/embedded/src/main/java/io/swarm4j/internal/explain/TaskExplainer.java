@@ -49,14 +49,29 @@ public record TaskExplainer(View view, PlacementModels placement, Instant now) {
     } else if (task.isDesiredAlive() && !task.state().isTerminal() && !task.status().isServing()) {
       problems.add(waits.cause(task));
     }
+    if (isInCrashLoop(task) && !(task.status().reason() instanceof Reason.CrashLoop)) {
+      problems.add("it is in a crash loop, because the tasks before it have ended early");
+    }
     problems.removeIf(text -> text.isEmpty() || text.equals(task.status().message()));
     return new Account(
         view.nameOf(task),
         wanted(task),
         actualState(task, node),
         doing(task, node, waits),
-        task.status().at(),
+        node != null && isOutOfTouch(task, node) ? node.status().since() : task.status().at(),
         problems.stream().toList());
+  }
+
+  private boolean isInCrashLoop(Task task) {
+    Service service = view.service(task.serviceId());
+    return service != null
+        && task.isDesiredAlive()
+        && TaskTally.isInCrashLoop(view, service, task.slot(), now);
+  }
+
+  /** Checks whether the task's state may be out of date, because its node does not report. */
+  private static boolean isOutOfTouch(Task task, Node node) {
+    return !task.state().isTerminal() && node.status().state() != NodeState.READY;
   }
 
   private static String wanted(Task task) {
@@ -69,7 +84,7 @@ public record TaskExplainer(View view, PlacementModels placement, Instant now) {
   }
 
   private static String actualState(Task task, @Nullable Node node) {
-    if (node == null || task.state().isTerminal() || node.status().state() == NodeState.READY) {
+    if (node == null || !isOutOfTouch(task, node)) {
       return state(task, node);
     }
     return "was last seen "
@@ -97,6 +112,9 @@ public record TaskExplainer(View view, PlacementModels placement, Instant now) {
     } else if (!task.isDesiredAlive() || task.status().isStopping()) {
       return node == null ? "the swarm is removing it" : node.hostname() + " is stopping it";
     } else if (task.status().isServing()) {
+      if (isInCrashLoop(task)) {
+        return "the swarm is waiting to see whether it keeps running";
+      }
       Service service = view.service(task.serviceId());
       return service == null || TaskTally.runs(view, service, task)
           ? "nothing is left to do"

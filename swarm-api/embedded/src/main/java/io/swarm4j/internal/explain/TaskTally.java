@@ -3,6 +3,7 @@ package io.swarm4j.internal.explain;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.Reason;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
@@ -141,30 +142,47 @@ public record TaskTally(
     if (steady.isZero() || !hasCrashed(view, service, slot, newest - 1)) {
       return Instant.MIN;
     }
-    Task failed = slot.get(newest - 1);
-    Duration life = Duration.between(failed.meta().createdAt(), failed.meta().updatedAt());
-    boolean again = hasCrashed(view, service, slot, newest - 2);
-    if (again) {
-      // Subtracts the restart delay from the failed task's lifetime. That task was itself a
-      // restart, so it waited for this delay before it began to run.
-      life = life.minus(service.spec().task().effectiveRestart().delay());
-    }
+    Duration life = lifeOfPredecessor(view, service, slot);
     Duration watched = service.spec().effectiveUpdate().monitor();
-    boolean loops = again && life.compareTo(LONG_LIFE) < 0;
-    Duration proof = loops || life.compareTo(watched) < 0 ? life : watched;
+    Duration proof =
+        keepsCrashing(view, service, slot) || life.compareTo(watched) < 0 ? life : watched;
     Instant started = slot.get(newest).meta().updatedAt();
     return started.plus(steady).plus(proof.isNegative() ? Duration.ZERO : proof);
   }
 
+  /** Returns how long the task before the newest task of a slot has run. */
+  private static Duration lifeOfPredecessor(View view, Service service, List<Task> slot) {
+    Task failed = slot.get(slot.size() - 2);
+    Duration life = Duration.between(failed.meta().createdAt(), failed.meta().updatedAt());
+    // A task that was itself a restart has waited for the restart delay before it began to run.
+    return hasCrashed(view, service, slot, slot.size() - 3)
+        ? life.minus(service.spec().task().effectiveRestart().delay())
+        : life;
+  }
+
+  /** Checks whether the two tasks before the newest one have crashed, and the later one early. */
+  private static boolean keepsCrashing(View view, Service service, List<Task> slot) {
+    return hasCrashed(view, service, slot, slot.size() - 2)
+        && hasCrashed(view, service, slot, slot.size() - 3)
+        && lifeOfPredecessor(view, service, slot).compareTo(LONG_LIFE) < 0;
+  }
+
   /**
    * Returns whether a replica is in a crash loop. This is the case if its previous two tasks have
-   * both crashed, and its newest task has not yet run long enough to be considered stable.
+   * both crashed, and its newest task is about to start or has not yet run long enough to be
+   * considered stable. The tasks of a job are meant to end, so they are never in a crash loop.
    */
   static boolean isInCrashLoop(View view, Service service, SlotKey key, Instant now) {
     List<Task> slot = view.tasksIn(service.id(), key);
     slot.sort(OLDEST_FIRST);
-    return hasCrashed(view, service, slot, slot.size() - 3)
-        && stableAt(view, service, slot, DEFAULT_STEADY_TIME).isAfter(now);
+    if (service.spec().mode().isJob() || !keepsCrashing(view, service, slot)) {
+      return false;
+    }
+    Task newest = slot.getLast();
+    return newest.isDesiredAlive()
+        && (newest.state().isBefore(TaskState.RUNNING)
+            ? !(newest.status().reason() instanceof Reason.NoSuitableNode)
+            : stableAt(view, service, slot, DEFAULT_STEADY_TIME).isAfter(now));
   }
 
   /**

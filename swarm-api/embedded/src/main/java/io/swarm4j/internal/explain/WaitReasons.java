@@ -32,9 +32,7 @@ public final class WaitReasons {
    * Returns the reason why a task is not running yet, followed by its start time if that is known.
    */
   String of(Task task) {
-    String cause = cause(task);
-    String start = start(task);
-    return cause.isEmpty() || start.isEmpty() ? cause + start : cause + "; " + start;
+    return Sentences.clauses(cause(task), start(task));
   }
 
   /**
@@ -103,9 +101,15 @@ public final class WaitReasons {
         + (wait.isNegative() || wait.isZero() ? "now" : "in " + Durations.rounded(wait));
   }
 
-  /** Returns the error of a task status, or its message if there is no error. */
+  /**
+   * Returns the error of a task status, or its message if there is no error. Returns an empty
+   * string if the message only repeats the state.
+   */
   static String error(TaskStatus status) {
-    return status.err().isEmpty() ? status.message() : status.err();
+    if (!status.err().isEmpty()) {
+      return status.err();
+    }
+    return status.message().equals(status.state().text()) ? "" : status.message();
   }
 
   private boolean awaitsFence(Task task) {

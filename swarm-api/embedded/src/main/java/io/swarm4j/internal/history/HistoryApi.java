@@ -149,7 +149,7 @@ public record HistoryApi(Present host, ServiceEntries services) implements Histo
               + ", not "
               + revision);
     }
-    return back(present, step -> step.revision() > revision, revision);
+    return back(present, step -> step.revision() > revision, (past, last) -> past.state(revision));
   }
 
   @Override
@@ -162,17 +162,18 @@ public record HistoryApi(Present host, ServiceEntries services) implements Histo
               ? "there is no history yet"
               : "the history begins at " + first + ", after " + time);
     }
-    return back(present, step -> step.at().isAfter(time), -1);
+    return back(present, step -> step.at().isAfter(time), (past, last) -> past.state(last, time));
   }
 
-  private static View back(View present, Predicate<Step> later, long revision) {
+  private static View back(
+      View present, Predicate<Step> later, BiFunction<Rewind, Long, View> state) {
     Rewind rewind = new Rewind(present);
     long last = present.revision();
     for (Step step = rewind.next(); step != null && later.test(step); step = rewind.next()) {
       last = step.revision() - 1;
       rewind.back();
     }
-    return rewind.state(revision < 0 ? last : revision);
+    return state.apply(rewind, last);
   }
 
   @Override
