@@ -5,27 +5,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.swarm4j.Convergence.Problem;
-import io.swarm4j.ServiceAccount;
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.Errors;
 import io.swarm4j.engine.json.Json;
-import io.swarm4j.model.Account;
+import io.swarm4j.internal.SwarmInternals;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.InvalidSpecException;
-import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.Reason;
-import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.model.TaskStatus;
-import io.swarm4j.model.internal.Disclosure;
-import io.swarm4j.scheduler.Explanation;
-import io.swarm4j.store.View;
+import io.swarm4j.time.Loop;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -46,13 +40,20 @@ import org.jspecify.annotations.Nullable;
  * docs/observing.md} in the manual.
  *
  * <p>Responses come from this manager's local copy of the state, so the page keeps working while
- * the swarm has no leader. Only the resource usage requires a leader. History requests run on a
- * dedicated thread, which {@link #close} stops. This class is thread-safe.
+ * the swarm has no leader. Only the resource usage requires a leader. The present and the history
+ * are each read on a dedicated thread, which {@link #close} stops. This class is thread-safe.
  */
 public final class Dashboard implements AutoCloseable {
+  private static final String NO_OUTPUT =
+      "this read-only dashboard does not show task output, because the output may contain secrets;"
+          + " open the dashboard of the Engine API instead";
+
   private final Swarm swarm;
   private final boolean output;
   private final HistoryReader history;
+  private final Loop loop;
+  private final Frames frames;
+  private final OutputReaders readers;
 
   /**
    * Creates a dashboard that shows everything, including the output of tasks and the full text of
@@ -68,6 +69,9 @@ public final class Dashboard implements AutoCloseable {
     this.swarm = swarm;
     this.output = output;
     this.history = new HistoryReader(swarm);
+    this.loop = swarm.time().newLoop("swarm-" + swarm.name() + "-dashboard-live");
+    this.frames = new Frames(swarm, output, loop);
+    this.readers = new OutputReaders(swarm, loop);
   }
 
   /**
@@ -120,69 +124,110 @@ public final class Dashboard implements AutoCloseable {
     List<String> path = request.segments();
     try {
       if (path.equals(List.of("history"))) {
-        return request.query().get("upTo") == null
-            ? history.overview()
-            : history.events(time(request, "upTo"));
+        return history.overview(time(request));
       } else if (path.equals(List.of("state"))) {
-        return history.state(time(request, "at"));
-      } else if (path.size() == 3 && path.get(2).equals("usage")) {
-        return UsageJson.of(swarm, id(path.get(0), path.get(1)));
-      } else if (path.size() == 3 && path.get(2).equals("history")) {
-        Id id = id(path.get(0), path.get(1));
-        return id == null
-            ? CompletableFuture.completedFuture(page(404, "page not found"))
-            : history.of(id);
+        Instant at = time(request);
+        return at == null
+            ? frames.since(request.query().get("after", ""))
+            : history.at(
+                at, past -> Frame.of(past, true, false, Map.of()).since(null, swarm.time().now()));
+      } else if (path.size() == 2 || path.size() == 3) {
+        return answerAboutObject(request, time(request));
       }
     } catch (InvalidSpecException malformed) {
       return CompletableFuture.completedFuture(page(400, String.valueOf(malformed.getMessage())));
+    } catch (SwarmException refused) {
+      return CompletableFuture.completedFuture(Errors.response(refused));
     }
-    return CompletableFuture.completedFuture(answerFromCurrentState(request, path));
-  }
-
-  private static @Nullable Id id(String kind, String text) {
-    return switch (kind) {
-      case "tasks" -> TaskId.parse(text);
-      case "services" -> ServiceId.parse(text);
-      case "nodes" -> NodeId.parse(text);
-      default -> null;
-    };
+    return CompletableFuture.completedFuture(answerWithoutState(request, path));
   }
 
   /**
-   * Parses a query parameter as an instant, and clamps the instant to the range from the epoch to
-   * now.
+   * Handles a request for a task, service or node, such as {@code tasks/ID/history}. Errors in the
+   * past are always reduced to their known causes, because the history lacks the secrets that must
+   * be removed from them.
    */
-  private Instant time(Request request, String parameter) {
-    String text = request.query().get(parameter, "");
-    Instant now = swarm.time().now();
+  private CompletionStage<Response> answerAboutObject(Request request, @Nullable Instant at) {
+    List<String> path = request.segments();
+    Response unknown =
+        page(404, path.get(0).replaceFirst("s$", "") + " " + path.get(1) + " not found");
+    Id id = id(path.get(0), path.get(1));
+    if (id == null) {
+      return CompletableFuture.completedFuture(unknown);
+    } else if (path.size() == 2) {
+      return at == null
+          ? CompletableFuture.completedFuture(
+              dataOr(StatusJson.details(SwarmInternals.judgementsOf(swarm), id, output), unknown))
+          : history.at(at, past -> dataOr(StatusJson.details(past, id, false), unknown));
+    }
+    return switch (path.get(2)) {
+      case "usage" -> UsageJson.of(swarm, id);
+      case "history" -> history.of(id, at);
+      case "output" ->
+          CompletableFuture.completedFuture(
+              output ? dataOr(output(id, request, at), unknown) : page(403, NO_OUTPUT));
+      default -> CompletableFuture.completedFuture(page(404, "page not found"));
+    };
+  }
+
+  /** Returns the new lines of a task's output, or null if the task and its output are unknown. */
+  private @Nullable ObjectNode output(Id id, Request request, @Nullable Instant until) {
+    String seen = request.query().get("seen", "0");
+    Check.of("Output")
+        .that(seen.matches("[0-9]{1,18}"), "seen", seen, "a number of entries")
+        .orThrow();
+    ObjectNode news =
+        id instanceof TaskId task
+            ? readers.poll(task, request.query().get("reader", ""), Long.parseLong(seen))
+            : null;
+    return news == null && swarm.knownView().object(id) instanceof Task task
+        ? readers.open(task, until)
+        : news;
+  }
+
+  private static @Nullable Id id(String kind, String text) {
+    try {
+      return switch (kind) {
+        case "tasks" -> TaskId.parse(text);
+        case "services" -> ServiceId.parse(text);
+        case "nodes" -> NodeId.parse(text);
+        default -> null;
+      };
+    } catch (InvalidSpecException noId) {
+      return null;
+    }
+  }
+
+  /**
+   * Returns the past time that the query parameter {@code at} names. Returns null for the present,
+   * which is also the nearest state to a time in the future.
+   */
+  private @Nullable Instant time(Request request) {
+    String text = request.query().get("at");
+    if (text == null) {
+      return null;
+    }
     try {
       Instant time = Instant.parse(text);
-      return time.isAfter(now) ? now : time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time;
+      return time.isAfter(swarm.time().now())
+          ? null
+          : time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time;
     } catch (DateTimeParseException malformed) {
       Check wrong = Check.of("History");
-      wrong.that(false, parameter, text, "a time such as 2026-01-31T12:00:00Z");
+      wrong.that(false, "at", text, "a time such as 2026-01-31T12:00:00Z");
       throw new InvalidSpecException(wrong.faults());
     }
   }
 
-  private Response answerFromCurrentState(Request request, List<String> path) {
+  private Response answerWithoutState(Request request, List<String> path) {
     if (path.isEmpty()) {
       // The page's relative links require a trailing slash. The redirect is relative too, so it
       // preserves a path prefix that a reverse proxy has added.
       return request.isFolder() ? StaticFiles.of("index.html") : fromRoot();
     } else if (path.size() == 1 && StaticFiles.has(path.get(0))) {
       return StaticFiles.of(path.get(0));
-    } else if (path.equals(List.of("stream"))) {
-      return new Response.Streamed(
-          200,
-          Map.of("Content-Type", "text/event-stream", "Cache-Control", "no-store"),
-          sink -> LiveState.start(swarm, sink, output));
     } else if (path.equals(List.of("warnings"))) {
       return warnings();
-    } else if (path.get(0).equals("tasks") && path.size() > 1) {
-      return task(path.get(1), path.subList(2, path.size()));
-    } else if (path.size() == 2) {
-      return account(path.get(0), path.get(1));
     }
     return page(404, "page not found");
   }
@@ -198,102 +243,8 @@ public final class Dashboard implements AutoCloseable {
     return data(list);
   }
 
-  private Response task(String id, List<String> part) {
-    View view = swarm.knownView();
-    Task task = find(id, view);
-    if (task == null) {
-      return page(404, "task " + id + " not found");
-    } else if (part.isEmpty()) {
-      return data(describe(task, view));
-    } else if (part.equals(List.of("output"))) {
-      return output
-          ? LogEvents.of(swarm, task)
-          : page(
-              403,
-              "this read-only dashboard does not show task output, because the output may contain"
-                  + " secrets; open the dashboard of the Engine API instead");
-    }
-    return page(404, "page not found");
-  }
-
-  private static @Nullable Task find(String id, View view) {
-    try {
-      return view.task(TaskId.parse(id));
-    } catch (InvalidSpecException noId) {
-      return null;
-    }
-  }
-
-  private ObjectNode describe(Task task, View view) {
-    ObjectNode json = StateJson.task(task, view, output).put("output", output);
-    Explanation why =
-        swarm
-            .tasks()
-            .explain(output ? task : task.withStatus(Disclosure.summary(task.status())), view);
-    json.set("placement", PlacementFacts.of(why, task, view));
-    if (why.account() != null) {
-      json.set("account", StateJson.account(why.account()));
-    }
-    return json;
-  }
-
-  /**
-   * Returns the status report of a service or node: its desired state, its current state, and what
-   * the swarm is doing about the difference.
-   */
-  private Response account(String kind, String text) {
-    View view = swarm.knownView();
-    Account account = null;
-    try {
-      if (kind.equals("services")) {
-        Service service = view.service(ServiceId.parse(text));
-        account =
-            service == null ? null : redactIfNeeded(swarm.services().explain(service, view), view);
-      } else if (kind.equals("nodes")) {
-        Node node = view.node(NodeId.parse(text));
-        account = node == null ? null : swarm.nodes().explain(node, view).inWords();
-      }
-    } catch (InvalidSpecException noId) {
-      return page(404, "page not found");
-    }
-    return account == null
-        ? page(404, "page not found")
-        : data(Json.object().set("account", StateJson.account(account)));
-  }
-
-  /**
-   * Returns the status report of a service. If this dashboard hides task output, text that comes
-   * from runtimes or tasks is removed from the report.
-   */
-  private Account redactIfNeeded(ServiceAccount account, View view) {
-    if (output) {
-      return account.inWords();
-    }
-    return new ServiceAccount(
-            account.service(),
-            account.standing(),
-            account.wanted(),
-            account.running(),
-            account.completed(),
-            account.doing(),
-            account.since(),
-            account.problems().stream().map(problem -> summary(problem, view)).toList())
-        .inWords();
-  }
-
-  private static Problem summary(Problem problem, View view) {
-    Task task = problem.task() == null ? null : view.task(problem.task());
-    if (task != null
-        && task.status().reason() instanceof Reason.AwaitingHealth waiting
-        // Shows only which check the task is waiting for. The output of the health check is
-        // omitted, because it may contain secrets.
-        && task.status().err().isEmpty()) {
-      return new Problem(task.id(), problem.name(), problem.state(), waiting, waiting.detail());
-    } else if (task == null || !Disclosure.hasRuntimeText(task.status())) {
-      return problem;
-    }
-    TaskStatus shown = Disclosure.summary(task.status());
-    return new Problem(task.id(), problem.name(), problem.state(), shown.reason(), shown.err());
+  private static Response dataOr(@Nullable JsonNode json, Response otherwise) {
+    return json == null ? otherwise : data(json);
   }
 
   static Response data(JsonNode json) {
@@ -302,16 +253,17 @@ public final class Dashboard implements AutoCloseable {
   }
 
   static Response page(int status, String text) {
-    return Response.of(status, "text/plain; charset=utf-8", bytes(text + "\n"));
+    return Response.of(status, "text/plain; charset=utf-8", (text + "\n").getBytes(UTF_8));
   }
 
-  static byte[] bytes(String text) {
-    return text.getBytes(UTF_8);
-  }
-
-  /** Stops the thread that reads the history. This method does not close the swarm. */
+  /**
+   * Stops the threads of this dashboard, and closes the logs that it follows. This method does not
+   * close the swarm.
+   */
   @Override
   public void close() {
+    readers.close();
+    loop.close();
     history.close();
   }
 }

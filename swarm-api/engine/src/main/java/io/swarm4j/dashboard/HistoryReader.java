@@ -5,20 +5,21 @@ import io.swarm4j.History;
 import io.swarm4j.HistoryEntry;
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Response;
-import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.json.Json;
+import io.swarm4j.internal.SwarmInternals;
+import io.swarm4j.internal.explain.Judgements;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the dashboard's requests for the history of the swarm. Reading the history of a large
@@ -65,21 +66,23 @@ final class HistoryReader implements AutoCloseable {
   /**
    * Returns the time range that the history covers, the timeline markers, and the most recent
    * events.
+   *
+   * @param upTo the time of the newest event to return, or null for the present
    */
-  CompletionStage<Response> overview() {
+  CompletionStage<Response> overview(@Nullable Instant upTo) {
     return answer(() -> {
       History history = swarm.knownHistory();
       catchUp(history);
-      Instant now = swarm.time().now();
-      ObjectNode json = Json.object().put("now", Json.time(now));
+      ObjectNode json = Json.object().put("omitsTenants", !swarm.knownView().scopes().isEmpty());
       Instant first = history.firstTime();
-      if (first.isBefore(now)) {
+      if (first.isBefore(swarm.time().now())) {
         json.put("first", Json.time(first));
         marks.removeIf(mark -> mark.at().isBefore(first));
       }
-      json.set("marks", Json.list(marks, HistoryJson::entry));
-      json.set("events", Json.array().addAll(events));
-      return Dashboard.data(json);
+      List<ObjectNode> shown = upTo == null ? events : events(history, upTo);
+      json.put("full", shown.size() == MAX_EVENTS)
+          .set("marks", Json.list(marks, HistoryJson::entry));
+      return Dashboard.data(json.set("events", Json.array().addAll(shown)));
     });
   }
 
@@ -108,55 +111,60 @@ final class HistoryReader implements AutoCloseable {
   }
 
   /** Returns the most recent events up to the given time, newest first. */
-  CompletionStage<Response> events(Instant upTo) {
-    return answer(() -> {
-      History history = swarm.knownHistory();
-      List<ObjectNode> found =
-          HistoryJson.newest(history.during(upTo.minus(RECENT), upTo), MAX_EVENTS);
-      if (found.size() < MAX_EVENTS) {
-        found = HistoryJson.newest(history.during(Instant.EPOCH, upTo), MAX_EVENTS);
-      }
-      return Dashboard.data(Json.array().addAll(found));
-    });
+  private static List<ObjectNode> events(History history, Instant upTo) {
+    List<ObjectNode> found =
+        HistoryJson.newest(history.during(upTo.minus(RECENT), upTo), MAX_EVENTS);
+    return found.size() < MAX_EVENTS
+        ? HistoryJson.newest(history.during(Instant.EPOCH, upTo), MAX_EVENTS)
+        : found;
   }
 
-  /** Returns the most recent history entries of a service, task or node, oldest first. */
-  CompletionStage<Response> of(Id id) {
+  /**
+   * Returns the most recent history entries of a service, task or node, oldest first, and the
+   * number of earlier entries. If the object did not exist at the given time, the result also has
+   * the nearest time at which it did.
+   *
+   * @param upTo the time of the newest entry to return, or null for the present
+   */
+  CompletionStage<Response> of(Id id, @Nullable Instant upTo) {
     return answer(() -> {
-      List<HistoryEntry> all = swarm.knownHistory().of(id);
-      List<HistoryEntry> last =
-          all.subList(Math.max(0, all.size() - MAX_ENTRIES_PER_OBJECT), all.size());
-      return Dashboard.data(Json.list(last, HistoryJson::entry));
+      List<HistoryEntry> ever = swarm.knownHistory().of(id);
+      List<HistoryEntry> all =
+          ever.stream().filter(entry -> upTo == null || !entry.at().isAfter(upTo)).toList();
+      int earlier = Math.max(0, all.size() - MAX_ENTRIES_PER_OBJECT);
+      ObjectNode json = Json.object().put("earlier", earlier);
+      if (!ever.isEmpty()) {
+        json.put("name", ever.getFirst().name());
+        if (all.isEmpty() && ever.getFirst().kind() == HistoryEntry.Kind.CREATED) {
+          json.put("nearest", Json.time(ever.getFirst().at()));
+        }
+      }
+      all.stream()
+          .filter(entry -> entry.kind() == HistoryEntry.Kind.REMOVED)
+          .findFirst()
+          .ifPresent(removal -> json.put("nearest", Json.time(removal.at().minusMillis(1))));
+      return Dashboard.data(
+          json.set("steps", Json.list(all.subList(earlier, all.size()), HistoryJson::entry)));
     });
   }
 
   /**
-   * Streams the state of the swarm at a past time, or responds with 404 if the history does not
-   * reach back that far.
+   * Responds with the judgements of the state at a time. If the history begins later, the time is
+   * the start of the history. The response is 404 if the history is empty.
    */
-  CompletionStage<Response> state(Instant at) {
+  CompletionStage<Response> at(Instant time, Function<Judgements, Response> response) {
     return answer(() -> {
-      Iterator<String> pieces;
+      Instant first = swarm.knownHistory().firstTime();
+      if (first.equals(Instant.MAX)) {
+        return Dashboard.page(404, "there is no history yet");
+      }
       try {
-        pieces = new Snapshot(swarm.knownHistory().at(at));
-      } catch (NotFoundException beforeAll) {
-        return Dashboard.page(404, String.valueOf(beforeAll.getMessage()));
+        return response.apply(
+            SwarmInternals.judgementsAt(swarm, time.isBefore(first) ? first : time));
+      } catch (NotFoundException shortened) {
+        return Dashboard.page(404, String.valueOf(shortened.getMessage()));
       }
-      return new Response.Streamed(
-          200,
-          Map.of("Content-Type", "application/json", "Cache-Control", "no-store"),
-          sink -> send(pieces, sink));
     });
-  }
-
-  private static void send(Iterator<String> pieces, Sink sink) {
-    while (pieces.hasNext()) {
-      if (!sink.write(Dashboard.bytes(pieces.next()))) {
-        sink.whenReady(() -> send(pieces, sink));
-        return;
-      }
-    }
-    sink.end();
   }
 
   @Override

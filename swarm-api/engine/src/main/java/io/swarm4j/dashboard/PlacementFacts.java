@@ -12,6 +12,7 @@ import io.swarm4j.scheduler.Remedy;
 import io.swarm4j.scheduler.Verdict;
 import io.swarm4j.store.View;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -48,17 +49,26 @@ final class PlacementFacts {
   }
 
   private static void explain(Explanation why, Map<String, String> facts) {
-    why.verdicts().stream()
-        .filter(Verdict.Refused.class::isInstance)
-        .map(Verdict.Refused.class::cast)
-        .limit(MAX_NODES)
-        .forEach(refused ->
-            facts.put(
-                "not on " + refused.node().hostname(),
-                refused.refusals().stream()
-                    .map(Verdict.Refusal::text)
-                    .collect(Collectors.joining("; "))));
+
+    List<Verdict.Refused> refusals =
+        why.verdicts().stream()
+            .filter(Verdict.Refused.class::isInstance)
+            .map(Verdict.Refused.class::cast)
+            .toList();
+    for (Verdict.Refused refused : refusals.subList(0, Math.min(MAX_NODES, refusals.size()))) {
+      facts.put(
+          "not on " + refused.node().hostname(),
+          refused.refusals().stream().map(Verdict.Refusal::text).collect(Collectors.joining("; ")));
+    }
+    if (refusals.size() > MAX_NODES) {
+      facts.put("other unsuitable nodes", String.valueOf(refusals.size() - MAX_NODES));
+    }
+    // The task's account may already quote the first remedy.
+    String told = why.toString();
+    List<String> untold =
+        why.remedies().stream().map(Remedy::text).filter(text -> !told.contains(text)).toList();
     facts.put(
-        "would help", why.remedies().stream().map(Remedy::text).collect(Collectors.joining("; ")));
+        untold.size() < why.remedies().size() ? "would also help" : "would help",
+        String.join("; ", untold));
   }
 }

@@ -12,7 +12,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.UsageReport;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the resource usage of a task or service to the dashboard. Unlike the dashboard's other
@@ -21,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class UsageJson {
   private UsageJson() {}
 
-  static CompletionStage<Response> of(Swarm swarm, @Nullable Id id) {
-    StoreObject object = id == null ? null : swarm.knownView().object(id);
+  static CompletionStage<Response> of(Swarm swarm, Id id) {
+    StoreObject object = swarm.knownView().object(id);
     if (!(object instanceof Task || object instanceof Service)) {
       return CompletableFuture.completedFuture(Dashboard.page(404, "page not found"));
     }

@@ -104,7 +104,7 @@ public final class LivePage implements AutoCloseable {
     return URI.create("http://127.0.0.1:" + port + "/" + token + "/dashboard/");
   }
 
-  /** Closes the port, and ends the streams of all open pages. */
+  /** Closes the port. Pages that are still open report that the connection is lost. */
   @Override
   public void close() {
     server.close();

@@ -1,27 +1,30 @@
-// The entry point of the dashboard. Subscribes to the swarm's changes and schedules redraws.
+// The entry point of the dashboard. Follows the swarm's state and schedules redraws.
 
 import { el, make, setText, sync } from './dom.js';
-import { drawEvents } from './events.js';
+import { followEvents, reloadEvents } from './events.js';
 import { Filter } from './filter.js';
 import { drawNodes, whenScrolled } from './nodes.js';
-import { drawPanel, showPanel } from './panel.js';
+import { drawPanel } from './panel.js';
+import { ask, repeat } from './server.js';
 import { drawServices } from './services.js';
-import { follow } from './stream.js';
-import { drawTime, followTime } from './time.js';
+import { follow } from './state.js';
+import { drawTime, followTime, setHistory } from './time.js';
 import { plural, runs } from './words.js';
 
 const WARNINGS_MILLIS = 5000;
 const MAX_PAUSE = 1000;
 
 let live;
-let whole = false;
-let past = null;
+let frame;
+// The swarm at the slider's time. This is null in the present, and undefined until the time in the
+// page's address has been loaded.
+let past;
 let drawn;
 let filter = new Filter('');
 let planned = false;
 let pause = 0;
 
-const shown = () => past || live;
+const shown = () => past === null ? live : past;
 
 function drawSummary(swarm) {
   const running = [...swarm.tasks.values()].filter(runs).length;
@@ -40,7 +43,7 @@ function draw() {
   drawn = swarm;
   drawNodes(swarm, changed, filter);
   drawServices(swarm, changed, filter);
-  drawPanel(swarm, changed);
+  if (swarm.frame) drawPanel(swarm, changed);
   drawSummary(swarm);
   // Pause in proportion to the drawing time, so that the page stays responsive.
   pause = Math.min(MAX_PAUSE, 3 * (performance.now() - begin));
@@ -62,9 +65,7 @@ function drawAll() {
 // Fetches and shows the deployment warnings. They are polled because they are not part of the
 // swarm's state, and even a deployment that changes no object can change them.
 async function showWarnings() {
-  const answer = await fetch('warnings').catch(() => null);
-  if (!answer || !answer.ok) return;
-  const warnings = await answer.json();
+  const warnings = await ask('warnings');
   el('warnings-section').hidden = warnings.length === 0;
   sync(el('warnings'), warnings, warning => warning.stack + ' ' + warning.text, () => make('li'),
     (item, warning) => setText(item, warning.stack + ': ' + warning.text));
@@ -75,20 +76,19 @@ el('filter').addEventListener('input', () => {
   drawAll();
 });
 whenScrolled(plan);
-addEventListener('hashchange', () => shown() && showPanel(shown()));
-follow((swarm, complete) => {
-  const first = complete && !whole;
-  whole ||= complete;
+addEventListener('hashchange', drawAll);
+follow(swarm => {
+  const changed = swarm.frame !== frame || !swarm.frame;
+  frame = swarm.frame;
   live = swarm;
-  if (past) return;
-  if (first && !el('panel').open) showPanel(live);
-  drawEvents(null, drawTime);
+  drawTime();
+  if (!changed || past !== null) return;
+  reloadEvents();
   plan();
 });
-followTime((swarm, at) => {
+followTime(swarm => {
   past = swarm;
-  drawEvents(at, drawTime);
+  followEvents(swarm && swarm.at, setHistory);
   drawAll();
 });
-showWarnings();
-setInterval(showWarnings, WARNINGS_MILLIS);
+repeat(WARNINGS_MILLIS, showWarnings);

@@ -1,13 +1,13 @@
 // Shows the most recent events from the swarm's history, with their causes.
 
-import { el, fill, make } from './dom.js';
+import { el, fill, make, setText } from './dom.js';
+import { ask, repeat } from './server.js';
 import { clock, shortName } from './words.js';
 
 const LEAST_PAUSE = 1000;
 
-let upTo = null;
-let running = false;
-let again = false;
+let following = new AbortController();
+let changes = 0;
 
 export function sentence({ kind, name, text, cause, count }) {
   const who = count ? name.slice(0, name.lastIndexOf('.')) + ' (' + count + ' tasks)'
@@ -23,35 +23,25 @@ function line(entry) {
   return item;
 }
 
-async function load(heard) {
-  const time = upTo;
-  const answer = await fetch(time ? 'history?upTo=' + time : 'history').catch(() => null);
-  if (!answer || !answer.ok || time !== upTo) return;
-  const history = await answer.json();
-  const entries = time ? history : history.events;
-  fill(el('events'), entries, () => entries.map(line));
-  el('events').dataset.drawn = '';
-  if (!time) heard(history);
+// Draws the events up to the time `at`, or follows the latest events if `at` is null. `received`
+// gets the server's whole response, which also describes the time range of the history.
+export function followEvents(at, received) {
+  following.abort();
+  const { signal } = following = new AbortController();
+  let loaded;
+  repeat(LEAST_PAUSE, async () => {
+    const due = changes;
+    if (loaded === due) return;
+    const history = await ask('history', { at }, signal);
+    loaded = due;
+    fill(el('events'), history.events, () => history.events.map(line));
+    el('events').dataset.drawn = '';
+    setText(el('events-more'), history.full
+      ? 'These are the last ' + history.events.length + ' events. Move the slider back for earlier ones.' : '');
+    received(history);
+  }, signal);
 }
 
-// Loads and draws the events up to `time`, or the latest events if `time` is null. Calls that
-// arrive during a request are merged into one further request, and the pause between requests grows
-// with their duration. If `time` is null, `heard` receives the server's whole response, which also
-// describes the time range of the history.
-export async function drawEvents(time, heard) {
-  upTo = time;
-  again = true;
-  if (running) return;
-  running = true;
-  while (again) {
-    again = false;
-    if (document.hidden) await new Promise(seen => addEventListener('visibilitychange', seen, { once: true }));
-    const begin = performance.now();
-    const asked = upTo;
-    await load(heard);
-    const end = performance.now();
-    const next = end + Math.max(LEAST_PAUSE, 10 * (end - begin));
-    while (asked === upTo && performance.now() < next) await new Promise(done => setTimeout(done, 100));
-  }
-  running = false;
+export function reloadEvents() {
+  changes++;
 }

@@ -2,7 +2,7 @@
 // the page fast with thousands of nodes.
 
 import { el, make, setData, setText, sync } from './dom.js';
-import { byName, hasEnded, isWanted, plural, runs } from './words.js';
+import { byName, hasEnded, isWanted, leftOut, plural, runs } from './words.js';
 import { MAX_LARGE, drawTiles } from './tasks.js';
 
 const MAX_TILES = 240;
@@ -57,7 +57,7 @@ function drawReserved(place, node, tasks) {
     });
 }
 
-export function nodeState(node) {
+function nodeState(node) {
   return [node.leader ? 'leader' : node.role,
     node.status === 'ready' ? '' : node.status,
     node.availability === 'active' ? '' : node.availability,
@@ -104,11 +104,14 @@ export function drawNodes(swarm, touched, filter) {
       later ||= due;
     }
   });
+  setText(el('no-nodes'), filter.isEmpty || el('nodes').querySelector('.node:not([hidden])')
+    ? '' : 'No node matches the filter.');
   // Draw the remaining columns later. The columns just drawn may push them out of the viewport.
   if (later) setTimeout(redraw);
   inSight = new Set([...inSight].filter(item => item.isConnected));
   if (touched && !touched.has('')) return;
   const waiting = swarm.tasksOn('').filter(isWanted).filter(task => filter.hasTask(swarm, task));
   el('waiting-section').hidden = waiting.length === 0;
+  setText(el('waiting-more'), leftOut(waiting.length - MAX_TILES, 'more waiting task'));
   drawTiles(el('waiting'), waiting.sort(byName).slice(0, MAX_TILES), swarm);
 }

@@ -1,49 +1,52 @@
 // The panel with the details of a task, service or node. The URL's fragment selects the object.
 
+import { dropObjectFromAddress, notify } from './address.js';
 import { el, fill, make, setData, setText } from './dom.js';
 import { drawRollout } from './rollout.js';
 import { drawTiles } from './tasks.js';
 import { drawTimeline } from './timeline.js';
-import { followOutput, stopOutput } from './log.js';
+import { followOutput } from './log.js';
 import { paint } from './colours.js';
-import { SUBJECTS } from './subjects.js';
-import { followUsage, stopUsage, usageFacts } from './usage.js';
-import { shortName } from './words.js';
+import { ask, repeat } from './server.js';
+import { SUBJECTS, absent } from './subjects.js';
+import { followUsage } from './usage.js';
 
 const MAX_TASKS = 500;
-const PAUSE_MILLIS = 500;
+const PERIOD_MILLIS = 500;
 const panel = el('panel');
 
-let subject = null;
-let details = {};
 let swarm;
-let stale = false;
-let reloading = false;
+// The object in the panel with all that has been loaded about it, or null if the panel is closed.
+let subject = null;
 
-const ask = path => fetch(path).then(answer => answer.ok ? answer.json() : null).catch(() => null);
+const find = ({ kind, id }) => swarm[kind + 's'].get(id);
 
-// Fetches the explanation and the history of the selected object, which the change stream lacks.
-async function load() {
-  const { kind, id } = subject;
+// Loads what the swarm's state lacks. The explanation is polled, because it can change with any
+// other object and with the clock. The history is loaded again only after the object has changed.
+function load(mine) {
+  const { kind, id, at, loading: { signal } } = mine;
   const path = kind + 's/' + encodeURIComponent(id);
-  const [facts, steps] = await Promise.all([ask(path), ask(path + '/history')]);
-  if (!subject || subject.id !== id) return;
-  if (kind === 'task' && facts && !details.facts) followOutput(facts);
-  details = { facts, steps: steps || [] };
-  draw();
-}
-
-// Reloads the details after a change. Reloads are throttled, because changes can be very frequent.
-async function reload() {
-  stale = true;
-  if (reloading) return;
-  reloading = true;
-  while (stale && subject) {
-    stale = false;
-    await load();
-    await new Promise(done => setTimeout(done, PAUSE_MILLIS));
+  let loaded;
+  repeat(PERIOD_MILLIS, async () => {
+    const due = mine.changes;
+    if (loaded === due) return;
+    mine.history = await ask(path + '/history', { at }, signal) || {};
+    loaded = due;
+    if (mine.existed || mine.history.name) draw();
+    else refuse(kind);
+  }, signal);
+  repeat(PERIOD_MILLIS, async () => {
+    mine.details = find(mine) && await ask(path, { at }, signal);
+    draw();
+    return !at;
+  }, signal);
+  if (kind === 'task') followOutput(path + '/output', at, signal);
+  if (kind !== 'node' && !at) {
+    followUsage(path + '/usage', facts => {
+      mine.usage = facts;
+      draw();
+    }, signal);
   }
-  reloading = false;
 }
 
 function fact([name, value, link]) {
@@ -53,59 +56,70 @@ function fact([name, value, link]) {
 }
 
 function draw() {
-  const shown = SUBJECTS[subject.kind](swarm, subject.id, details.facts);
-  const [first] = details.steps || [];
+  if (!subject) return;
+  const object = find(subject);
+  subject.existed ||= Boolean(object);
+  const shown = object ? SUBJECTS[subject.kind](swarm, object, subject.details)
+    : absent(swarm, subject, subject.history);
   paint(panel, shown.colour);
-  setText(el('panel-title'), shown.title || (first ? shortName(first) : subject.kind));
+  setText(el('panel-title'), shown.title);
   setText(el('panel-state'), shown.state);
   setData(el('panel-state'), 'tone', shown.tone);
-  const facts = [...shown.facts, ...usageFacts()].filter(([, value]) => value);
+  const facts = [...shown.facts, ...subject.usage].filter(([, value]) => value);
   fill(el('panel-facts'), facts, () => facts.flatMap(fact));
-  drawRollout(swarm, shown.service);
+  drawRollout(swarm, shown.service, subject.details);
   el('panel-tasks-section').hidden = shown.tasks.length === 0;
   setText(el('panel-tasks-title'), shown.tasksTitle +
     (shown.tasks.length > MAX_TASKS ? ', the first ' + MAX_TASKS + ' of ' + shown.tasks.length : ''));
   drawTiles(el('panel-tasks'), shown.tasks.slice(0, MAX_TASKS), swarm, subject.kind !== 'node');
-  drawTimeline(details.steps || []);
-  el('output-section').hidden = subject.kind !== 'task' || !details.facts;
+  drawTimeline(subject.history);
+  el('output-section').hidden = subject.kind !== 'task';
 }
 
-export function drawPanel(shown, touched) {
-  swarm = shown;
-  if (!subject || (touched && !touched.has(subject.id) && !touched.has(subject.service))) return;
-  draw();
-  reload();
+function forget() {
+  subject?.loading.abort();
+  subject = null;
 }
 
-export function showPanel(shown) {
-  swarm = shown;
-  const [kind, id] = location.hash.slice(1).split('/');
-  stopOutput();
-  stopUsage();
-  details = {};
-  subject = Object.hasOwn(SUBJECTS, kind) && id ? { kind, id } : null;
-  if (!subject) {
-    panel.close();
-    return;
-  }
-  const task = swarm.tasks.get(subject.id);
-  subject.service = task && task.service;
+// Closes the panel, because the address names an object that neither the state nor the history has.
+function refuse(kind) {
+  forget();
+  panel.close();
+  dropObjectFromAddress();
+  notify('object', 'The address names an unknown ' + kind + ', so this is the whole swarm.');
+}
+
+function open(hash) {
+  forget();
+  const [kind, id] = hash.slice(1).split('/');
+  if (!hash || el(hash.slice(1))) return panel.close();
+  if (!Object.hasOwn(SUBJECTS, kind) || !id) return refuse('object');
+  notify('object', '');
+  subject = { hash, kind, id, at: swarm.at, loading: new AbortController(), changes: 0, history: {}, usage: [] };
+  load(subject);
   draw();
-  load();
-  if (kind !== 'node') followUsage(kind + 's/' + encodeURIComponent(id) + '/usage', draw);
   if (!panel.open) panel.showModal();
   panel.scrollTop = 0;
   el('panel-close').focus();
 }
 
+// Opens, updates or closes the panel, according to the page's address.
+export function drawPanel(shown, touched) {
+  swarm = shown;
+  if (subject?.hash !== location.hash || subject.at !== swarm.at) return open(location.hash);
+  if (!touched || touched.has(subject.id)) subject.changes++;
+  draw();
+}
+
 panel.addEventListener('close', () => {
-  if (subject) history.replaceState(null, '', location.pathname + location.search);
-  subject = null;
-  stopOutput();
-  stopUsage();
+  if (panel.open) return;
+  if (subject?.hash === location.hash) dropObjectFromAddress();
+  forget();
 });
 
-// A click outside the panel closes it.
+// A click outside the panel closes it. The second click of a double click is ignored, because it
+// was meant for the link that has opened the panel.
 panel.addEventListener('click', event => {
-  if (event.target === panel && event.clientX < panel.getBoundingClientRect().left) panel.close();
+  if (event.detail > 1) event.preventDefault();
+  else if (event.target === panel && event.clientX < panel.getBoundingClientRect().left) panel.close();
 });

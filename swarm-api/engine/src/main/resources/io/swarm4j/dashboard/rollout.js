@@ -1,20 +1,8 @@
-// Shows the progress of a rolling update, with the version that each slot runs.
+// Shows the progress of a rolling update, and whether the task of each slot is current or old.
 
 import { el, make, setData, setText, sync } from './dom.js';
-import { SYMBOL, byName, clock, describe, span, tone } from './words.js';
-import { account, isMoving, updateText } from './services.js';
-
-const MAX_SLOTS = 400;
-
-// Returns one task per slot, preferring a task of the new version.
-function perSlot(tasks, version) {
-  const slots = new Map();
-  for (const task of tasks) {
-    const other = slots.get(task.name);
-    if (!other || (task.version === version && other.version !== version)) slots.set(task.name, task);
-  }
-  return [...slots.values()];
-}
+import { SYMBOL, byName, clock, describe, leftOut, span, tone } from './words.js';
+import { drawProgress, isMoving, updateText } from './services.js';
 
 // Returns the number of the task's slot, or the name of its node if the service is global.
 function slotName(task, service, swarm) {
@@ -23,32 +11,30 @@ function slotName(task, service, swarm) {
   return node ? node.name : slot;
 }
 
-export function drawRollout(swarm, service) {
+export function drawRollout(swarm, service, details) {
   const shown = Boolean(service && service.update);
   el('rollout').hidden = !shown;
   if (!shown) return;
-  const { alive, current, wanted } = account(swarm, service);
-  const moving = isMoving(service);
+  const { current, wanted } = service.status;
   const begin = new Date(service.updateStartedAt);
   const end = service.updateCompletedAt ? new Date(service.updateCompletedAt) : null;
   setText(el('rollout-state'), updateText(service) + ' · ' + current + ' of ' + wanted +
-    ' run version ' + service.version + ' · began at ' + clock(begin) +
+    (current === 1 ? ' is' : ' are') + ' current · began at ' + clock(begin) +
     (end ? ', took ' + span(end - begin) : ''));
-  el('rollout-bar').max = Math.max(wanted, 1);
-  el('rollout-bar').value = current;
-  const canaries = new Set((service.canaries || []).map(String));
-  const slots = moving || service.update === 'held' || current < wanted ? perSlot(alive, service.version) : [];
-  const named = slots.map(task => ({ task, name: slotName(task, service, swarm) })).sort(byName);
-  sync(el('rollout-slots'), named.slice(0, MAX_SLOTS), slot => slot.task.name,
+  drawProgress(el('rollout-bar'), service);
+  const unfinished = details && (isMoving(service) || service.update === 'held' || current < wanted);
+  const slots = (unfinished ? details.slots : [])
+    .map(slot => ({ age: slot.age, task: swarm.tasks.get(slot.task) })).filter(slot => slot.task)
+    .map(slot => ({ ...slot, name: slotName(slot.task, service, swarm) })).sort(byName);
+  setText(el('rollout-more'), leftOut(unfinished ? details.moreSlots : 0, 'more slot'));
+  sync(el('rollout-slots'), slots, slot => slot.task.name,
     () => { const item = make('li'); item.append(make('a')); return item; },
-    (item, { task, name }) => {
-      const isNew = task.version === service.version;
+    (item, { task, name, age }) => {
       const link = item.firstElementChild;
       link.href = '#task/' + task.id;
       link.title = task.name + ': version ' + task.version + ', ' + describe(task);
-      setData(item, 'version', isNew ? 'new' : 'old');
+      setData(item, 'version', age === 'old' ? 'old' : 'new');
       setData(item, 'tone', tone(task));
-      setText(link, SYMBOL[tone(task)] + ' ' + name +
-        (canaries.has(name) ? ' canary' : isNew ? ' new' : ' old'));
+      setText(link, SYMBOL[tone(task)] + ' ' + name + ' ' + age);
     });
 }

@@ -1,46 +1,38 @@
-// Draws the list of services, with their running and desired task counts and their main problem.
+// Draws the list of services, with their task counts and their problems. The server has judged each
+// service in its `status`, and this file only puts that judgement into words.
 
 import { el, make, setData, setText, sync } from './dom.js';
-import { byName, describe, hasEnded, newestFirst, runs, shallRun, tone } from './words.js';
+import { byName, plural } from './words.js';
 import { paint } from './colours.js';
 
 const MOVING = new Set(['updating', 'rollback started']);
 
 export const isMoving = service => MOVING.has(service.update);
 
-export function account(swarm, service) {
-  const tasks = swarm.tasksOf(service.id);
-  const alive = tasks.filter(shallRun);
-  const running = alive.filter(runs);
-  return {
-    tasks,
-    alive,
-    running: running.length,
-    current: running.filter(task => task.version === service.version).length,
-    wanted: service.wanted === undefined ? alive.length : service.wanted,
-    trouble: trouble(tasks, alive),
-  };
+// Returns the task count of a service, such as "4/5" or "3/3 completed".
+function countText({ job, ran, ready, completed, wanted }) {
+  if (job && !ran) return 'no run yet';
+  if (job || (completed && !ready)) return completed + '/' + wanted + ' completed';
+  return ready + '/' + wanted + (completed ? ', ' + completed + ' completed' : '');
 }
 
-// Returns the most common problem among the tasks that should be running, followed by the last
-// failure if that differs. Returns an empty string if no task has a problem.
-function trouble(tasks, alive) {
-  const counts = new Map();
-  for (const task of alive) {
-    const text = describe(task);
-    if (tone(task) !== 'good' && text !== task.state) counts.set(text, (counts.get(text) || 0) + 1);
-  }
-  if (counts.size === 0) return '';
-  const [text, count] = [...counts].sort((a, b) => b[1] - a[1])[0];
-  const failed = tasks.filter(task => tone(task) === 'bad' && hasEnded(task)).sort(newestFirst)[0];
-  return (count > 1 ? count + ' × ' : '') + text +
-    (failed && describe(failed) !== text ? '; last time ' + describe(failed) : '');
+// Returns the reasons why a service does not match its spec.
+export function problems({ looping, account }) {
+  return [...looping.length ? ['crash loop of ' + plural(looping.length, 'replica')] : [], ...account.problems];
 }
 
-export function updateText(service) {
-  if (service.update === 'held') return service.updateMessage;
-  return service.update
-    ? service.update + (service.updateMessage ? ' — ' + service.updateMessage : '') : '';
+// Returns the problems for the list, without the usual steps of a roll-out.
+function trouble(service) {
+  const { status } = service;
+  if (status.tone !== 'bad') return isMoving(service) ? '' : problems(status).join('; ');
+  return problems(status).join('; ') || status.account.doing;
+}
+
+export const updateText = service => service.updateMessage || service.update || '';
+
+export function drawProgress(bar, { status }) {
+  bar.max = Math.max(status.wanted, 1);
+  bar.value = status.current;
 }
 
 function create(service) {
@@ -53,27 +45,26 @@ function create(service) {
   return item;
 }
 
-function draw(item, service, swarm) {
+function draw(item, service) {
   const [, name, count, image, bar, update, problem] = item.firstElementChild.children;
-  const now = account(swarm, service);
   paint(item, service.name);
   setText(name, service.name);
-  setText(count, now.running + '/' + now.wanted);
-  setData(count, 'short', now.running < now.wanted ? 'yes' : '');
+  setData(item, 'tone', service.status.tone);
+  setText(count, countText(service.status));
   setText(image, [service.mode === 'replicated' ? '' : service.mode, service.image, service.ports]
     .filter(part => part).join(' · '));
   bar.hidden = !isMoving(service);
-  bar.max = Math.max(now.wanted, 1);
-  bar.value = now.current;
+  drawProgress(bar, service);
   setText(update, service.update === 'completed' ? '' : updateText(service));
-  setText(problem, now.trouble);
+  setText(problem, trouble(service));
 }
 
 export function drawServices(swarm, touched, filter) {
   const shown = [...swarm.services.values()].filter(service => filter.hasService(swarm, service));
-  el('services').dataset.drawn = '';
+  setText(el('no-services'), shown.length || !swarm.frame ? ''
+    : swarm.services.size ? 'No service matches the filter.' : 'No services yet.');
   sync(el('services'), shown.sort(byName), service => service.id, create, (item, service) => {
-    if (!item.drawn || !touched || touched.has(service.id)) draw(item, service, swarm);
+    if (!item.drawn || !touched || touched.has(service.id)) draw(item, service);
     item.drawn = true;
   });
 }

@@ -1,48 +1,57 @@
 // Builds the content of the details panel for a task, a service or a node.
 
-import { SYMBOL, byName, clock, isWanted, newestFirst, remark, shortName, span, tone } from './words.js';
-import { account, isMoving, updateText } from './services.js';
-import { nodeState } from './nodes.js';
+import { addressOf } from './address.js';
+import { SYMBOL, byName, clock, hasEnded, isWanted, newestFirst, shallRun, shortName, span, tone } from './words.js';
+import { problems } from './services.js';
 
-function gone(kind, id) {
-  return { title: '', state: SYMBOL.over + ' this ' + kind + ' is gone', tone: 'over', colour: id,
-    facts: [['id', id]], tasks: [], tasksTitle: '' };
+// Describes an object that the swarm does not have at the time that is shown.
+export function absent(swarm, { kind, id }, { name, nearest }) {
+  const isToCome = swarm.at && Date.parse(nearest) >= Date.parse(swarm.at);
+  return {
+    title: name ? shortName({ name }) : kind,
+    state: SYMBOL.over + ' this ' + kind + (isToCome ? ' did not exist yet' : ' is gone'),
+    tone: 'over',
+    colour: id,
+    facts: [
+      [isToCome ? 'first state' : 'last state', nearest && clock(nearest), addressOf(nearest, location.hash)],
+      ['id', id],
+    ],
+    tasks: [],
+    tasksTitle: '',
+  };
 }
 
-// Returns the rows that explain an object's state. The server explains only the current state, so a
-// view of the past shows `trouble` instead, which the page has derived itself.
-function accountOf(details, trouble) {
-  const account = details && !document.documentElement.classList.contains('past') && details.account;
+// Returns the rows with the swarm's explanation of an object's state.
+function accountOf(account) {
   return account
     ? [['wanted', account.wanted], ['now', account.present], ['why', account.problems.join('; ')],
-      ['next', account.doing + ', since ' + clock(account.since)]]
-    : [['why', trouble]];
+      ['next', account.doing + (account.since ? ', since ' + clock(account.since) : '')]]
+    : [];
 }
 
-function task(swarm, id, details) {
-  const now = swarm.tasks.get(id);
-  if (!now) return gone('task', id);
+function task(swarm, now, details) {
   const service = swarm.services.get(now.service);
   const node = swarm.nodes.get(now.node);
   const look = tone(now);
   return {
     title: shortName(now),
-    state: SYMBOL[look] + ' ' + now.state + ' since ' + clock(now.at),
+    state: SYMBOL[look] + ' ' + (now.away && !hasEnded(now)
+      ? 'last seen ' + now.state + '; its node is ' + now.away + ' since ' + clock(node.since)
+      : now.state + ' since ' + clock(now.at) + (now.looping ? ', in a crash loop' : '')),
     tone: look,
     colour: service ? service.name : now.name,
     facts: [
-      ...accountOf(details, remark(now)),
+      ...accountOf(details?.account),
       ['health', now.health],
       ['service', service && service.name, '#service/' + now.service],
       ['node', node ? node.name : 'none yet', node && '#node/' + now.node],
       ['moved from', now.movedFrom && now.movedFrom + ': ' + now.movedFor],
       ['image', now.image + (now.digest ? ' @ ' + now.digest : '')],
-      ['spec version', now.version + (service && service.version !== now.version
-        ? ', the service is at ' + service.version : '')],
-      ...Object.entries(details && details.placement || {}),
-      ['id', id],
+      ['spec version', now.version + (!details ? '' : details.old ? ', old' : ', current')],
+      ...Object.entries(details?.placement || {}),
+      ['id', now.id],
     ],
-    tasks: swarm.tasksOf(now.service).filter(other => other.name === now.name && other.id !== id)
+    tasks: swarm.tasksOf(now.service).filter(other => other.name === now.name && other.id !== now.id)
       .sort(newestFirst),
     tasksTitle: 'Other tasks of this slot',
   };
@@ -53,36 +62,37 @@ function policyText({ parallelism, delay, order, onFailure }) {
     (delay ? ', ' + span(delay * 1000) + ' apart' : '') + ', ' + order + '; on failure: ' + onFailure;
 }
 
-function service(swarm, id, details) {
-  const now = swarm.services.get(id);
-  if (!now) return gone('service', id);
-  const { alive, running, tasks, trouble, wanted } = account(swarm, now);
-  const look = running >= wanted ? 'good' : trouble ? 'bad' : 'busy';
+function service(swarm, now) {
+  const { status } = now;
+  const { account } = status;
+  const tasks = swarm.tasksOf(now.id);
+  const counted = status.job || (status.completed && !status.ready)
+    ? status.completed + ' of ' + status.wanted + ' tasks completed'
+    : status.ready + ' of ' + status.wanted + ' tasks ready';
   return {
     title: now.name,
-    state: SYMBOL[look] + ' ' + running + ' of ' + wanted + ' tasks running',
-    tone: look,
+    state: SYMBOL[status.tone] + ' ' + (status.job && !status.ran ? 'no run yet' : counted),
+    tone: status.tone,
     colour: now.name,
     service: now,
     facts: [
-      ...accountOf(details, trouble),
+      // The heading and the roll-out already have the counts.
+      ...accountOf({ ...account, present: '', problems: problems(status),
+        doing: (status.rolledBack ? 'it stays rolled back: ' : '') + account.doing }),
       ['mode', now.mode],
       ['image', now.image],
       ['ports', now.ports],
-      ['last roll-out', isMoving(now) ? '' : updateText(now)],
       ['roll-outs', policyText(now.policy)],
       ['spec version', String(now.version)],
-      ['id', id],
+      ['id', now.id],
     ],
-    tasks: [...alive.sort(byName), ...tasks.filter(each => !alive.includes(each)).sort(newestFirst)],
+    tasks: [...tasks.filter(shallRun).sort(byName), ...tasks.filter(each => !shallRun(each)).sort(newestFirst)],
     tasksTitle: 'Tasks',
   };
 }
 
-function node(swarm, id, details) {
-  const now = swarm.nodes.get(id);
-  if (!now) return gone('node', id);
-  const tasks = swarm.tasksOn(id);
+function node(swarm, now, details) {
+  const tasks = swarm.tasksOn(now.id);
   const look = now.status !== 'ready' ? 'bad' : now.availability === 'active' ? 'good' : 'busy';
   return {
     title: now.name,
@@ -90,13 +100,13 @@ function node(swarm, id, details) {
     tone: look,
     colour: now.name,
     facts: [
-      ...accountOf(details, ''),
-      ['standing', nodeState(now)],
+      ...accountOf(details?.account),
+      ['role', now.leader ? 'leader' : now.role],
       ['address', now.address],
       ['CPUs', String(now.cpus)],
       ['memory', (now.memory / 2 ** 30).toFixed(1) + ' GiB'],
       ...Object.entries(now.labels).map(([key, value]) => ['label ' + key, value]),
-      ['id', id],
+      ['id', now.id],
     ],
     tasks: [...tasks.filter(isWanted).sort(byName),
       ...tasks.filter(each => !isWanted(each)).sort(newestFirst)],

@@ -3,45 +3,53 @@
 const AWAY = new Set(['down', 'disconnected']);
 
 export class Swarm {
-  constructor(snapshot) {
+  // `at` is the time of a past state, or null for the present.
+  constructor(at) {
+    this.at = at;
+    // The id of the server's frame. It is null until all objects have arrived.
+    this.frame = null;
     this.nodes = new Map();
     this.services = new Map();
     this.tasks = new Map();
     this.perNode = new Map();
     this.perService = new Map();
     this.touched = new Set();
-    for (const kind of ['nodes', 'services', 'tasks']) {
-      for (const item of snapshot[kind]) this.change(kind, item.id, item);
-    }
+  }
+
+  apply(changes) {
+    for (const { kind, id, now } of changes) this.#change(kind, id, now);
   }
 
   // Adds or replaces an object, or removes it if `now` is null.
-  change(kind, id, now) {
+  #change(kind, id, now) {
     const before = this[kind].get(id);
     if (now) this[kind].set(id, now);
     else this[kind].delete(id);
     this.touched.add(id);
-    if (kind === 'nodes') {
-      this.#mark(id, now);
-    } else if (kind === 'tasks') {
-      if (before) this.#index(before, false);
-      if (now) {
-        now.away = this.#away(this.nodes.get(now.node));
-        this.#index(now, true);
-      }
+    if (kind !== 'tasks') {
+      this.#inherit(kind === 'nodes' ? this.tasksOn(id) : this.tasksOf(id));
+      return;
     }
+    if (before) this.#index(before, false);
+    if (now) this.#index(Object.assign(now, this.#inherited(now)), true);
   }
 
-  // Returns the node's status if the node is unreachable, or an empty string otherwise.
-  #away(node) {
-    return node && AWAY.has(node.status) ? node.status : '';
+  // Returns the fields that a task gets from its node and its service. `away` is the status of an
+  // unreachable node, whose last report may be out of date. `looping` marks a crash loop.
+  #inherited(task) {
+    const status = this.nodes.get(task.node)?.status;
+    return {
+      away: AWAY.has(status) ? status : '',
+      looping: Boolean(this.services.get(task.service)?.status.looping.includes(task.id)),
+    };
   }
 
-  // Updates the field `away` of the node's tasks. While a node is unreachable, the last reported
-  // state of its tasks may be out of date.
-  #mark(id, node) {
-    for (const task of this.tasksOn(id)) {
-      if (task.away !== this.#away(node)) this.change('tasks', task.id, { ...task, searched: undefined });
+  #inherit(tasks) {
+    for (const task of tasks) {
+      const { away, looping } = this.#inherited(task);
+      if (task.away !== away || task.looping !== looping) {
+        this.#change('tasks', task.id, { ...task, searched: undefined });
+      }
     }
   }
 

@@ -1,99 +1,134 @@
-// The time slider, which shows the swarm as it was at any time that the history covers.
+// The time slider, which shows the swarm as it was at any time that the history covers. A time is a
+// timestamp in the server's format, which is finer than a millisecond. Null stands for the present.
 
-import { el, fill, make, setText } from './dom.js';
-import { clock, span } from './words.js';
+import { notify, putTimeInAddress, timeInAddress } from './address.js';
+import { el, make, setText, sync } from './dom.js';
 import { sentence } from './events.js';
-import { Swarm } from './swarm.js';
+import { sleep } from './server.js';
+import { loadPast, now } from './state.js';
+import { clock, span } from './words.js';
 
 const DELAY = 150;
-const STEPS = 1000;
+const slider = el('moment');
+// The slider's last position is the present, and the others divide the history evenly.
+const PRESENT = Number(slider.max);
 
+let first = null;
+let last = now();
 let marks = [];
-// The number of milliseconds by which the server's clock is ahead of the browser's clock.
-let ahead = 0;
+let omitsTenants = false;
+let dragging = false;
+// The two times differ while the chosen one is loading.
 let chosen = null;
+let shown = null;
+let loading = new AbortController();
 let show = () => {};
-let loading = null;
 
-// Returns a time just after an event. The server's timestamps are finer than a millisecond, so the
-// truncated time could precede the event.
-const after = mark => Date.parse(mark.at) + 1;
+const millis = Date.parse;
+const timestamp = time => new Date(time).toISOString();
 
-const now = () => Date.now() + ahead;
+// Returns a time just after an event, because the event's time in milliseconds could precede it.
+const after = mark => timestamp(millis(mark.at) + 1);
 
-function drawLabel() {
-  const mark = chosen && marks.find(each => after(each) === chosen);
-  const text = !chosen ? 'now' : clock(chosen) + ' (' + span(now() - chosen) + ' ago)' +
-    (mark ? ': ' + sentence(mark) : '');
+const share = time => Math.max(0, Math.min(1, (millis(time) - millis(first)) / (last - millis(first))));
+
+function label() {
+  if (!chosen) return 'now';
+  if (chosen !== shown) return 'loading ' + clock(chosen) + ' …';
+  const mark = marks.findLast(each => millis(after(each)) === millis(shown));
+  return clock(shown) + ' (' + span(now() - millis(shown)) + ' ago)' +
+    (shown === first ? ': the start of the history' : mark ? ': ' + sentence(mark) : '');
+}
+
+// Draws the slider. Its range grows with the clock, except while the user drags it.
+export function drawTime() {
+  const text = label();
   setText(el('shown-time'), text);
-  el('moment').setAttribute('aria-valuetext', text);
-  el('now').hidden = !chosen;
+  setText(el('panel-time'), shown ? 'as it was at ' + clock(shown) : '');
+  notify('tenants', shown && omitsTenants ? 'The services of tenants are left out in the past.' : '');
+  el('shown-time').title = text;
+  slider.setAttribute('aria-valuetext', text);
+  slider.disabled = el('earlier').disabled = !first;
+  el('now').disabled = !chosen;
   document.documentElement.classList.toggle('past', Boolean(chosen));
+  document.querySelector('main').setAttribute('aria-busy', chosen !== shown);
+  if (dragging || !first) return;
+  last = now();
+  slider.value = chosen ? Math.min(PRESENT - 1, Math.round(share(chosen) * PRESENT)) : PRESENT;
+  sync(el('marks'), marks, mark => mark.revision + mark.id, () => make('i'),
+    (tick, mark) => { tick.style.left = (100 * share(mark.at)).toFixed(1) + '%'; });
 }
 
-// Extends the range of the slider to the current time.
-function extend() {
-  const slider = el('moment');
-  slider.max = now();
-  slider.step = Math.max(1, Math.round((slider.max - slider.min) / STEPS));
-  slider.value = chosen || slider.max;
+// Takes the start of the history and its notable events from the server's response.
+export function setHistory(history) {
+  ({ first, marks, omitsTenants } = history);
+  drawTime();
 }
 
-// Updates the slider with the time range of the history, and marks its notable events.
-export function drawTime(history) {
-  el('time').hidden = !history.first;
-  if (!history.first) return;
-  ahead = Date.parse(history.now) - Date.now();
-  el('moment').min = Date.parse(history.first);
-  extend();
-  marks = history.marks;
-  fill(el('marks'), marks.map(after), () => marks.map(mark => make('option', '', { value: after(mark) })));
+// Shows a swarm of the past, or the present if `swarm` is null.
+function arrive(swarm) {
+  chosen = shown = swarm ? swarm.at : null;
+  putTimeInAddress(shown);
+  drawTime();
+  show(swarm);
 }
 
-async function loadState(time) {
-  if (loading) loading.abort();
-  const request = loading = new AbortController();
-  await new Promise(done => setTimeout(done, DELAY));
-  if (request.signal.aborted) return;
-  const at = new Date(time).toISOString();
-  const answer = await fetch('state?at=' + at, { signal: request.signal }).catch(() => null);
-  const state = answer && answer.ok ? await answer.json().catch(() => null) : null;
-  if (request.signal.aborted) return;
-  if (state) show(new Swarm(state), at);
-  else setText(el('shown-time'), answer ? await answer.text() : 'the server does not answer');
-}
-
-function choose(time) {
-  chosen = time < Number(el('moment').max) ? time : null;
-  el('moment').value = chosen || el('moment').max;
-  drawLabel();
-  if (chosen) {
-    loadState(chosen);
-  } else {
-    if (loading) loading.abort();
-    show(null, null);
+// Shows the swarm at the time that is nearest to `time`, and says so if that is another time.
+async function choose(time) {
+  loading.abort();
+  const { signal } = loading = new AbortController();
+  notify('time', '');
+  if (!time) return arrive(null);
+  chosen = time;
+  drawTime();
+  await sleep(DELAY);
+  let swarm;
+  try {
+    swarm = await loadPast(time, signal);
+  } catch {
+    // The failure is reported below, unless another choice has aborted the request.
+  }
+  if (signal.aborted) return;
+  arrive(swarm?.at ? swarm : null);
+  if (!swarm) {
+    notify('time', 'The state at ' + clock(time) + ' could not be loaded, so this is the present.');
+  } else if (!swarm.at) {
+    notify('time', clock(time) + ' is in the future, so this is the present.');
+  } else if (millis(swarm.at) !== millis(time)) {
+    notify('time', 'The history does not reach back to ' + clock(time) + ', so this is its start.');
   }
 }
 
-function jump(direction) {
-  if (!chosen) extend();
-  const from = chosen || now();
-  const times = marks.map(after)
-    .filter(time => direction < 0 ? time < from : time > from);
-  if (direction > 0) choose(times.length ? Math.min(...times) : now());
-  else if (times.length) choose(Math.max(...times));
+function chooseFromAddress() {
+  const text = timeInAddress();
+  if (text === null || Number.isNaN(millis(text))) {
+    choose(null);
+    if (text !== null) notify('time', 'The address has no valid time, so this is the present.');
+  } else {
+    choose(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{1,9}Z$/.test(text) ? text : timestamp(millis(text)));
+  }
 }
 
-// Calls `action` with the swarm at the selected time, or with null when the user returns to the
-// live view.
+function chooseFromSlider() {
+  const position = Number(slider.value);
+  choose(position === PRESENT ? null : position === 0 ? first
+    : timestamp(millis(first) + Math.ceil((last - millis(first)) * position / PRESENT)));
+}
+
+// Calls `action` with the swarm at the selected time, or with null for the present.
 export function followTime(action) {
   show = action;
-  el('moment').addEventListener('input', () => choose(Number(el('moment').value)));
-  el('earlier').addEventListener('click', () => jump(-1));
-  el('later').addEventListener('click', () => jump(1));
+  slider.addEventListener('input', chooseFromSlider);
+  slider.addEventListener('pointerdown', () => { dragging = true; });
+  for (const type of ['pointerup', 'pointercancel']) addEventListener(type, () => { dragging = false; });
+  el('earlier').addEventListener('click', () =>
+    choose(marks.map(after).findLast(time => !chosen || millis(time) < millis(chosen)) || first));
+  el('later').addEventListener('click', () =>
+    choose(chosen && marks.map(after).find(time => millis(time) > millis(chosen))));
   el('now').addEventListener('click', () => {
-    choose(now());
-    el('moment').focus();
+    choose(null);
+    slider.focus();
   });
-  el('time').addEventListener('pointerenter', () => chosen || extend());
+  addEventListener('popstate', () => timeInAddress() === shown || chooseFromAddress());
+  chooseFromAddress();
 }

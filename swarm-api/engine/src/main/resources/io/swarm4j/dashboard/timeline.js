@@ -1,7 +1,7 @@
 // Shows the history of a task, service or node, with the time that passed between its events.
 
-import { el, fill, make } from './dom.js';
-import { clock, span } from './words.js';
+import { el, fill, make, setText } from './dom.js';
+import { clock, leftOut, span } from './words.js';
 
 function step({ at, text, cause, actor }, before) {
   const item = make('li');
@@ -12,7 +12,8 @@ function step({ at, text, cause, actor }, before) {
   return item;
 }
 
-export function drawTimeline(steps) {
+export function drawTimeline({ steps = [], earlier }) {
+  setText(el('timeline-more'), leftOut(earlier, 'earlier step'));
   el('timeline-section').hidden = steps.length === 0;
   fill(el('timeline'), steps, () => steps.map((each, i) => step(each, steps[i - 1])));
 }

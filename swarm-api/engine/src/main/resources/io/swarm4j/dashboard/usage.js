@@ -1,34 +1,21 @@
 // Shows the resource usage of the task or service in the panel. The usage is polled only while the
 // panel is open, because each request queries the nodes.
 
+import { ask, repeat } from './server.js';
+
 const PERIOD_MILLIS = 2000;
 
-let timer;
-let following = null;
-let before = null;
-let latest = null;
-
-export function stopUsage() {
-  clearTimeout(timer);
-  following = before = latest = null;
-}
-
-export function followUsage(path, changed) {
-  const mine = following = {};
-  async function poll() {
-    const answer = document.hidden ? null
-      : await fetch(path).then(got => got.ok ? got.json() : null).catch(() => null);
-    if (following !== mine) return;
+// Calls `received` with the rows that describe the usage at `path`, until `signal` is aborted.
+export function followUsage(path, received, signal) {
+  let before = null;
+  repeat(PERIOD_MILLIS, async () => {
+    const latest = await ask(path, null, signal).catch(() => null);
+    if (!signal.aborted) received(latest ? facts(before, latest) : []);
     before = latest;
-    latest = answer;
-    changed();
-    timer = setTimeout(poll, PERIOD_MILLIS);
-  }
-  poll();
+  }, signal);
 }
 
-export function usageFacts() {
-  if (!latest || document.documentElement.classList.contains('past')) return [];
+function facts(before, latest) {
   const seconds = before && !before.missing.length && !latest.missing.length
     ? (Date.parse(latest.at) - Date.parse(before.at)) / 1000 : 0;
   const rate = seconds > 0 ? ((latest.cpu - before.cpu) / seconds).toFixed(2) + ' cores, ' : '';

@@ -16,21 +16,23 @@ export const isWanted = task => shallRun(task) || !hasEnded(task);
 export const SYMBOL = { good: '●', busy: '◐', bad: '✖', over: '○' };
 
 export function tone(task) {
-  if (task.state === 'running') return task.away || task.health === 'unhealthy' ? 'bad' : 'good';
-  if (BAD.has(task.state)) return 'bad';
-  return ENDED.has(task.state) ? 'over' : 'busy';
+  if (BAD.has(task.state) || task.looping) return 'bad';
+  if (ENDED.has(task.state)) return 'over';
+  if (task.away || task.health === 'unhealthy') return 'bad';
+  return task.serving ? 'good' : 'busy';
 }
 
 // Returns the error or the reason for a task's state, in the wording of `docker service ps`.
-export function remark(task) {
+function remark(task) {
   if (task.away && !hasEnded(task)) return 'its node is ' + task.away;
+  if (task.looping) return task.error || 'crash loop';
   return task.error || (task.reason && task.state !== 'running' ? task.reason : '');
 }
 
 export function describe(task) {
   const why = remark(task);
   return (task.away && !hasEnded(task) ? 'last seen ' : '') + task.state +
-    (task.health ? ' (' + task.health + ')' : '') + (why ? ': ' + why : '');
+    (task.health && task.health !== task.state ? ' (' + task.health + ')' : '') + (why ? ': ' + why : '');
 }
 
 // Removes the node id from the name of a global service's task, because it means nothing to
@@ -43,6 +45,10 @@ export const byName = (a, b) => collator.compare(a.name, b.name);
 export const newestFirst = (a, b) => a.at < b.at ? 1 : a.at > b.at ? -1 : 0;
 
 export const plural = (count, one) => count + ' ' + one + (count === 1 ? '' : 's');
+
+// Returns a sentence such as "3 earlier lines are left out.", or an empty string if there are none.
+export const leftOut = (count, one) =>
+  count > 0 ? plural(count, one) + (count === 1 ? ' is' : ' are') + ' left out.' : '';
 
 // Formats a duration, such as "1.4 s" or "3 h 20 min".
 export function span(millis) {

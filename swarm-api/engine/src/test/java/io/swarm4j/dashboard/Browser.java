@@ -26,6 +26,9 @@ final class Browser implements AutoCloseable {
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int MAX_STARTS = 5;
+  static final JsonNode DOWN =
+      MAPPER.createObjectNode().put("type", "pointerDown").put("button", 0);
+  static final JsonNode UP = MAPPER.createObjectNode().put("type", "pointerUp").put("button", 0);
 
   private final Process driver;
   private final URI base;
@@ -131,6 +134,58 @@ final class Browser implements AutoCloseable {
     actions.addObject().put("type", "keyDown").put("value", key);
     actions.addObject().put("type", "keyUp").put("value", key);
     send("POST", "session/" + session + "/actions", request);
+  }
+
+  /** Performs mouse actions, such as those of {@link #moveTo}, {@link #DOWN} and {@link #UP}. */
+  void mouse(JsonNode... actions) {
+    ObjectNode request = MAPPER.createObjectNode();
+    ObjectNode mouse =
+        request.putArray("actions").addObject().put("type", "pointer").put("id", "mouse");
+    mouse.putArray("actions").addAll(List.of(actions));
+    send("POST", "session/" + session + "/actions", request);
+  }
+
+  /** Returns the action that moves the mouse to a share of an element's width. */
+  JsonNode moveTo(String selector, double share) {
+    JsonNode box = run("return document.querySelector('" + selector + "').getBoundingClientRect()");
+    return MAPPER
+        .createObjectNode()
+        .put("type", "pointerMove")
+        .put("x", (int) (box.get("x").asDouble() + share * box.get("width").asDouble()))
+        .put("y", (int) (box.get("y").asDouble() + box.get("height").asDouble() / 2));
+  }
+
+  /** Opens a further window, switches to it, and returns its handle. All windows stay visible. */
+  String newWindow() {
+    ObjectNode kind = MAPPER.createObjectNode().put("type", "window");
+    String handle = send("POST", "session/" + session + "/window/new", kind).get("handle").asText();
+    switchTo(handle);
+    return handle;
+  }
+
+  void switchTo(String handle) {
+    send("POST", "session/" + session + "/window", MAPPER.createObjectNode().put("handle", handle));
+  }
+
+  /** Returns the text that an element shows. */
+  String text(String selector) {
+    return run("return " + textOf(selector)).asText();
+  }
+
+  /** Waits until the text that an element shows has a match of a regular expression. */
+  void awaitText(String selector, String pattern) {
+    await(
+        "return new RegExp("
+            + MAPPER.getNodeFactory().textNode(pattern)
+            + ").test("
+            + textOf(selector)
+            + ")");
+  }
+
+  private static String textOf(String selector) {
+    return "[...document.querySelectorAll('"
+        + selector
+        + "')].filter(node => node.checkVisibility()).map(node => node.innerText).join('\\n')";
   }
 
   /** Runs a script in the page and returns its result. */

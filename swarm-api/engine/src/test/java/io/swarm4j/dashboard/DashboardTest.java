@@ -221,7 +221,7 @@ class DashboardTest {
     browser.run("document.querySelector('#services a').click()");
     await("document.querySelectorAll('#rollout-slots [data-version=old]').length === 2");
     await("document.querySelector('#rollout-slots [data-version=new]').dataset.tone === 'good'");
-    await("document.querySelector('#rollout').textContent.includes('1 of 3 run version 2')");
+    await("document.querySelector('#rollout').textContent.includes('1 of 3 is current')");
     browser.screenshot("rollout.png");
   }
 

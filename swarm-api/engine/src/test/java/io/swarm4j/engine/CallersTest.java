@@ -140,7 +140,7 @@ class CallersTest {
         .doesNotContain("inner");
     assertThat(fixture.get(root, "/nodes").json().findValuesAsText("Hostname"))
         .containsOnly("m1", "w1");
-    assertThat(readUpTo(open(root, "GET /dashboard/stream", "", 200), "acme/web")).isNotEmpty();
+    assertThat(readUpTo(open(root, "GET /dashboard/state", "", 200), "acme/web")).isNotEmpty();
     assertThat(fixture.get(root, "/dashboard/services/" + created.get(0)).status()).isEqualTo(200);
     assertThat(fixture.get(fixture.token("ci", "", ScopeRole.DEPLOY), "/swarm").status())
         .isEqualTo(403);

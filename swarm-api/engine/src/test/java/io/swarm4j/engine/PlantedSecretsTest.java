@@ -42,12 +42,9 @@ import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.store.StoredHistory;
 import io.swarm4j.store.View;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -441,7 +438,7 @@ class PlantedSecretsTest {
     Swarm swarm = node.swarm();
     View view = swarm.view();
     List<String> paths =
-        new ArrayList<>(List.of("history", "warnings", "history?upTo=" + Instant.MAX));
+        new ArrayList<>(List.of("state", "history", "warnings", "history?at=" + Instant.now()));
     for (HistoryEntry entry : swarm.history().during(Instant.MIN, Instant.MAX)) {
       saw("history", entry + " " + entry.changes());
       if (!paths.contains("state?at=" + entry.at()) && !entry.cause().isEmpty()) {
@@ -464,7 +461,9 @@ class PlantedSecretsTest {
           "task errors",
           task.status().err() + Disclosure.withoutCheckOutput(task.status()).reason());
       String path = "tasks/" + task.id();
-      paths.addAll(List.of(path, path + "/history", path + "/output"));
+      paths.addAll(
+          List.of(
+              path, path + "?at=" + task.meta().updatedAt(), path + "/history", path + "/output"));
     }
     paths.addAll(List.of("nodes/" + node.id(), "nodes/" + node.id() + "/history"));
     saw("warnings", swarm.stacks().warnings());
@@ -480,14 +479,6 @@ class PlantedSecretsTest {
         saw("monitor port", new String(requests.get("/dashboard/" + path).raw().body(), UTF_8));
       }
       saw("monitor port", new String(requests.get("/readyz").raw().body(), UTF_8));
-      try (BufferedReader stream =
-          new BufferedReader(
-              new InputStreamReader(
-                  URI.create(base + "/dashboard/stream").toURL().openStream(), UTF_8))) {
-        saw(
-            "monitor port",
-            stream.lines().filter(line -> line.startsWith("data:")).findFirst().orElseThrow());
-      }
     }
   }
 

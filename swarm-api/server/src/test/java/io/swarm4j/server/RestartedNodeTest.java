@@ -68,7 +68,7 @@ class RestartedNodeTest {
         String address = "http://127.0.0.1:" + monitor.address().getPort();
         assertThat(metrics.get())
             .contains("swarm_leader 0.0", "swarm_node_ready 0.0", "swarm_nodes{");
-        assertThat(firstLine(address + "/dashboard/stream")).startsWith("event: ");
+        assertThat(firstLine(address + "/dashboard/state")).contains("\"whole\":true");
         assertThat(firstLine(address + "/dashboard/warnings")).isEqualTo("[]");
       }
     }
