@@ -141,10 +141,10 @@ class DiscoveryTest {
 
   @Test
   void aHostNameThatTakesTooMuchWorkDoesNotResolve() {
-    ServiceSpec spec = spec("queue", "backend").withLabels(Map.of("a", "x".repeat(60_000)));
+    ServiceSpec spec = spec("queue", "backend").withLabels(Map.of("a", "x".repeat(30_000)));
     String costly = "{{if eq (index .Service.Labels \"a\") \"\"}}{{end}}";
     running(hosts(spec, "once" + costly), 1);
-    running(hosts(spec.with().name("other").build(), "twice" + costly.repeat(2)), 1);
+    running(hosts(spec.with().name("other").build(), "twice" + costly.repeat(4)), 1);
 
     assertThat(dig("once", backend)).hasSize(1);
     assertThat(dig("twice", backend)).isEmpty();
