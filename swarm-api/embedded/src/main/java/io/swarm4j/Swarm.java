@@ -555,8 +555,8 @@ public final class Swarm implements AutoCloseable {
             new ConflictException(
                 "swarm "
                     + name()
-                    + " has no faults switched on; start it with Swarm.builder().faults(true),"
-                    + " or use the FaultScript of a simulated swarm"));
+                    + " has no faults switched on; give the @SwarmTest a parameter of type Faults,"
+                    + " start the swarm with Swarm.builder().faults(true), or use the FaultScript of a simulated swarm"));
   }
 
   /** {@return the swarm's source of time, threads and randomness} */
@@ -1425,7 +1425,7 @@ public final class Swarm implements AutoCloseable {
                 "containers() is for tests, and deletes the volumes when the swarm closes, although the swarm has a data directory; use docker() to keep them");
       }
       if (containers != null) {
-        added.add(ContainerRuntimes.provider().runtimes(time, containers));
+        added.add(ContainerRuntimes.provider().runtimes(time, containers, faults));
       }
       SwarmOptionsBuilder options =
           SwarmOptions.named(name, time)

@@ -161,7 +161,7 @@ class ContainerKindTest {
   /** The tests that the methods below run on a compose file of their own. */
   static class Fixture {
     @SwarmTest(containers = ALWAYS, stack = "target/mistaken/compose.yml")
-    void losesAHelper() {
+    void losesAHelper(Faults faults) {
       ENGINE.host().docker("kill", ENGINE.host().docker("ps", "-q", "--filter=name=helper.*db"));
     }
 

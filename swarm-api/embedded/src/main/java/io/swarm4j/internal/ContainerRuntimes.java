@@ -33,8 +33,9 @@ public interface ContainerRuntimes extends RuntimeFactory, AutoCloseable {
      * Returns the factory for one swarm. No resources are opened until {@link #connect}.
      *
      * @param stacks the stacks whose images {@link #prepareImages} pulls or builds
+     * @param withFaults whether {@link #begin} will receive faults
      */
-    ContainerRuntimes runtimes(Time time, List<Stack> stacks);
+    ContainerRuntimes runtimes(Time time, List<Stack> stacks, boolean withFaults);
 
     /** Returns the factory of {@code Swarm.Builder.docker()}. */
     RuntimeFactory docker();

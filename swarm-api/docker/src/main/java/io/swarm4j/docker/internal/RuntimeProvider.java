@@ -36,10 +36,11 @@ public final class RuntimeProvider implements ContainerRuntimes.Provider {
   }
 
   @Override
-  public ContainerRuntimes runtimes(Time time, List<Stack> stacks) {
+  public ContainerRuntimes runtimes(Time time, List<Stack> stacks, boolean withFaults) {
     return new PodRuntimes(
         time,
         stacks,
+        withFaults,
         () ->
             IncompatibleLibraries.explaining(() -> connect(EngineConnection.DEFAULT_ANSWER_LIMIT)));
   }

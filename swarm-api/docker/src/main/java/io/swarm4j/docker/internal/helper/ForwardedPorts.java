@@ -36,19 +36,13 @@ public final class ForwardedPorts implements AutoCloseable {
   private static final long RETRY_MILLIS = 100;
   static final InetAddress LOCALHOST = Ip.v4(127, 0, 0, 1).toInetAddress();
 
-  private final Helpers helpers;
+  private final Carrier carrier;
   private final BlockingWork work;
   private final IntFunction<InetSocketAddress> targets;
   private final Map<Integer, Integer> advertised;
   private final Map<Integer, Integer> localPorts = new HashMap<>();
   private final Closeables sockets = new Closeables();
   private boolean closed;
-
-  /** Supplies the helper that carries new connections. */
-  interface Helpers {
-    /** Returns the current helper. This method may block. */
-    HelperContainer current() throws IOException;
-  }
 
   /**
    * Creates an instance without open ports.
@@ -57,11 +51,11 @@ public final class ForwardedPorts implements AutoCloseable {
    * @param advertised the replacements for {@link KafkaAddresses}
    */
   ForwardedPorts(
-      Helpers helpers,
+      Carrier carrier,
       BlockingWork work,
       IntFunction<InetSocketAddress> targets,
       Map<Integer, Integer> advertised) {
-    this.helpers = helpers;
+    this.carrier = carrier;
     this.work = work;
     this.targets = targets;
     this.advertised = advertised;
@@ -125,7 +119,7 @@ public final class ForwardedPorts implements AutoCloseable {
 
   private void relay(SocketChannel client, int port) {
     try {
-      helpers.current().connect(client, targets.apply(port), new KafkaAddresses(advertised));
+      carrier.connect(client, targets.apply(port), new KafkaAddresses(advertised));
     } catch (IOException noHelper) {
       DirectRoute.abort(client);
     }
@@ -134,13 +128,13 @@ public final class ForwardedPorts implements AutoCloseable {
   private void forward(DatagramChannel socket, int port) {
     Map<SocketAddress, Integer> flows = new LinkedHashMap<>(MAX_FLOWS, 1, true);
     ByteBuffer datagram = ByteBuffer.allocate(MAX_DATAGRAM);
-    AtomicReference<@Nullable HelperContainer> carrier = new AtomicReference<>();
+    AtomicReference<@Nullable HelperContainer> latest = new AtomicReference<>();
     repeatWhileOpen(
         socket,
         () -> {
           SocketAddress client = socket.receive(datagram.clear());
-          HelperContainer helper = helpers.current();
-          if (carrier.getAndSet(helper) != helper) {
+          HelperContainer helper = carrier.helperFor(targets.apply(port));
+          if (latest.getAndSet(helper) != helper) {
             flows.clear(); // The flows have ended with the former helper.
           }
           int flow =
@@ -155,6 +149,10 @@ public final class ForwardedPorts implements AutoCloseable {
             leastRecent.remove();
           }
         });
+    HelperContainer helper = latest.get();
+    if (helper != null) {
+      flows.values().forEach(helper::closeFlow); // A helper can outlast the container.
+    }
   }
 
   private static void reply(DatagramChannel socket, ByteBuffer datagram, SocketAddress client) {

@@ -18,7 +18,6 @@ import io.swarm4j.internal.PacketFaults;
 import io.swarm4j.internal.PacketFaults.Connection;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.TaskSpec.LogDriver;
-import io.swarm4j.time.internal.Times;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -55,13 +54,12 @@ import org.slf4j.LoggerFactory;
  * <p>This class is thread-safe. It owns a thread for each direction of its {@link HelperChannel},
  * and two threads for each {@link Tunnel}.
  */
-public final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
+public final class HelperContainer
+    implements NamespaceAccess, PacketFaults.Namespace, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HelperContainer.class);
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
   private static final int DNS_PORT = 53;
   private static final int ACCEPT_MILLIS = 30_000;
-  private static final int DRAIN_POLLS = 20;
-  private static final long DRAIN_POLL_MILLIS = 25;
 
   private final ContainerTools tools;
   private final String id;
@@ -196,6 +194,7 @@ public final class HelperContainer implements PacketFaults.Namespace, AutoClosea
   }
 
   /** Returns a stage that completes with an explanation when the helper has exited. */
+  @Override
   public CompletableFuture<String> ended() {
     return ended;
   }
@@ -287,13 +286,14 @@ public final class HelperContainer implements PacketFaults.Namespace, AutoClosea
     }
   }
 
-  /**
-   * Lists the IPv4 sockets of the namespace. This method blocks.
-   *
-   * @param states the states to select, as {@code /proc/net/tcp} writes them, separated by spaces
-   */
-  List<Connection> sockets(String protocol, String states) throws IOException {
-    return ask("sockets " + protocol + " " + states)
+  @Override
+  public List<Connection> sockets(String protocol, String states) throws IOException {
+    return socketsOf("self", protocol, states);
+  }
+
+  /** Lists the sockets in the namespace of a process, or none if the process has ended. */
+  List<Connection> socketsOf(String process, String protocol, String states) throws IOException {
+    return ask("sockets " + process + " " + protocol + " " + states)
         .lines()
         .map(line -> line.split(" ", -1))
         .map(words -> new Connection(endpoint(words[0], words[1]), endpoint(words[2], words[3])))
@@ -306,10 +306,13 @@ public final class HelperContainer implements PacketFaults.Namespace, AutoClosea
 
   // --- Connections ---
 
-  /**
-   * Joins {@code local} to a new connection to {@code target}, and blocks until both are closed.
-   */
-  void connect(SocketChannel local, InetSocketAddress target, KafkaAddresses kafka) {
+  @Override
+  public HelperContainer helperFor(InetSocketAddress target) {
+    return this;
+  }
+
+  @Override
+  public void connect(SocketChannel local, InetSocketAddress target, KafkaAddresses kafka) {
     if (direct.join(local, target, kafka, tools.work())) {
       return;
     }
@@ -385,17 +388,9 @@ public final class HelperContainer implements PacketFaults.Namespace, AutoClosea
     receivers.remove(number);
   }
 
-  /** Waits briefly for the open connections, which may still carry the last output of a task. */
-  public void drain() {
-    try {
-      for (int i = 0;
-          i < DRAIN_POLLS && !(tunnels.isEmpty() && direct.isIdle()) && !ended.isDone();
-          i++) {
-        Times.sleep(DRAIN_POLL_MILLIS);
-      }
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-    }
+  @Override
+  public boolean isIdle() {
+    return tunnels.isEmpty() && direct.isIdle();
   }
 
   /** Makes the helper accept TCP connections, unless it does so already. This method blocks. */
@@ -544,13 +539,20 @@ public final class HelperContainer implements PacketFaults.Namespace, AutoClosea
   @Override
   public void close() {
     dismissed = true;
-    try {
-      // After a kill, Podman would release the addresses only some time later.
-      tools.engine().calls().stopContainerCmd(id).withTimeout(0).exec();
-    } catch (RuntimeException exited) {
-      LOG.debug("helper container {} could not be stopped", id, exited);
-    }
+    stop(tools, id);
     disconnect();
+  }
+
+  /**
+   * Stops a container, and returns when the engine has released its addresses. After a kill or an
+   * exit, Podman would release them only some time later.
+   */
+  static void stop(ContainerTools tools, String container) {
+    try {
+      tools.engine().calls().stopContainerCmd(container).withTimeout(0).exec();
+    } catch (RuntimeException exited) {
+      LOG.debug("container {} could not be stopped", container, exited);
+    }
   }
 
   /** Closes the connection to the helper, which then exits by itself. */

@@ -69,7 +69,7 @@ public final class NetworkHelper implements AutoCloseable {
   /** Returns the forwarder for the ports of a container. This method does not block. */
   public ForwardedPorts forward(Ip container) {
     return new ForwardedPorts(
-        this::current,
+        _ -> current(),
         tools.work(),
         port -> new InetSocketAddress(container.toInetAddress(), port),
         Map.of());

@@ -15,14 +15,13 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Opens a port on 127.0.0.1 for each port of a container's network namespace, and forwards TCP and
- * UDP through the namespace's helper. This class is thread-safe, and closes its ports when the
- * helper exits.
+ * UDP to it. This class is thread-safe, and closes its ports when the access to the namespace ends.
  */
 public final class PortBridge {
 
   private static final int FIRST_EPHEMERAL_PORT = 32_768;
 
-  private final HelperContainer helper;
+  private final NamespaceAccess namespace;
   private final ForwardedPorts ports;
 
   /** The address to which the container has bound a port, unless that is the wildcard address. */
@@ -33,27 +32,28 @@ public final class PortBridge {
    *
    * @param advertised the replacements for {@link KafkaAddresses}
    */
-  public PortBridge(HelperContainer helper, BlockingWork work, Map<Integer, Integer> advertised) {
-    this.helper = helper;
-    this.ports = new ForwardedPorts(() -> helper, work, this::target, advertised);
-    Callbacks.thenAccept(helper.ended(), why -> ports.close());
+  public PortBridge(
+      NamespaceAccess namespace, BlockingWork work, Map<Integer, Integer> advertised) {
+    this.namespace = namespace;
+    this.ports = new ForwardedPorts(namespace, work, this::target, advertised);
+    Callbacks.thenAccept(namespace.ended(), why -> ports.close());
   }
 
   /**
    * Returns whether the namespace is that of the engine's host, where other programs listen too.
    */
   public boolean isOnHost() {
-    return helper.addresses().isEmpty();
+    return namespace.addresses().isEmpty();
   }
 
   /** Returns the TCP ports on which other containers could reach this one. This method blocks. */
   public Set<Integer> streamPorts() throws IOException {
-    return reachable(helper.sockets("tcp", "0A"));
+    return reachable(namespace.sockets("tcp", "0A"));
   }
 
   /** Returns the UDP ports that are bound, except those of clients. This method blocks. */
   public Set<Integer> datagramPorts() throws IOException {
-    Set<Integer> found = reachable(helper.sockets("udp", "07"));
+    Set<Integer> found = reachable(namespace.sockets("udp", "07"));
     found.removeIf(port -> port >= FIRST_EPHEMERAL_PORT);
     return found;
   }
@@ -82,12 +82,12 @@ public final class PortBridge {
   }
 
   /**
-   * Returns where the helper connects to. That is a loopback address only on the network of the
+   * Returns the address to connect to. That is a loopback address only on the network of the
    * engine's host, because servers trust such clients more than the clients of a published port.
    */
   private InetSocketAddress target(int port) {
     InetAddress own =
-        helper.addresses().values().stream()
+        namespace.addresses().values().stream()
             .findFirst()
             .map(Ip::toInetAddress)
             .orElse(ForwardedPorts.LOCALHOST);

@@ -1,7 +1,6 @@
 package io.swarm4j.docker.internal.pod;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.DockerException;
@@ -61,16 +60,23 @@ final class EngineSession implements AutoCloseable {
   private final SessionLock lock;
   private final Anchor anchor;
   private final AtomicInteger helpers = new AtomicInteger();
-  private final Map<String, String> networks = new ConcurrentHashMap<>();
+  private final Map<String, SessionNetwork> networks = new ConcurrentHashMap<>();
 
   /**
    * Creates the anchor, starts it in the background, and removes the leftovers of dead sessions.
    * They stay if the engine fails to list its objects.
    *
    * @param grace how long a session counts as alive without a connection to its owner
+   * @param observes whether the anchor tries to observe the containers, so that they need no
+   *     helpers
    */
   EngineSession(
-      ContainerTools tools, String id, String helperImage, Duration grace, PodLosses losses) {
+      ContainerTools tools,
+      String id,
+      String helperImage,
+      Duration grace,
+      boolean observes,
+      PodLosses losses) {
     this.tools = tools;
     this.engine = tools.engine();
     this.id = id;
@@ -85,6 +91,7 @@ final class EngineSession implements AutoCloseable {
                     tools,
                     () -> helper("anchor").withLabels(Map.of(LABEL, id, ANCHOR, "")),
                     grace,
+                    observes,
                     losses::ofEngine),
             () -> lock.release(false));
     try {
@@ -156,40 +163,28 @@ final class EngineSession implements AutoCloseable {
     }
   }
 
-  /** Returns the name of the engine's network that stands for a network of the swarm. */
-  String network(Network network) {
+  /** Returns the engine's network that stands for a network of the swarm. */
+  SessionNetwork network(Network network) {
     NetworkSpec spec = NamedNetworks.specOf(network);
     String external = NamedNetworks.external(spec, engine);
     return external != null
-        ? external
-        : networks.computeIfAbsent(
-            name(
-                network.name()
-                    + "-"
-                    + network.id().toString().substring(0, 6)
-                    + NamedNetworks.version(spec)),
-            name -> createNetwork(name, spec));
+        ? SessionNetwork.external(this, external)
+        : network(
+            network.name()
+                + "-"
+                + network.id().toString().substring(0, 6)
+                + NamedNetworks.version(spec),
+            spec);
   }
 
-  /** Returns the name of the engine's network for the tasks of a scope that have no network. */
-  String defaultNetwork(String scope) {
+  /** Returns the engine's network for the tasks of a scope that have no network. */
+  SessionNetwork defaultNetwork(String scope) {
+    return network(scope + "-unattached", NetworkSpec.overlay("default"));
+  }
+
+  private SessionNetwork network(String inSwarm, NetworkSpec spec) {
     return networks.computeIfAbsent(
-        name(scope + "-unattached"), name -> createNetwork(name, NetworkSpec.overlay("default")));
-  }
-
-  private String createNetwork(String name, NetworkSpec spec) {
-    ObjectNode request = NamedNetworks.request(name, spec, labels());
-
-    EngineConnection.Answer answer = engine.post("/networks/create", request);
-    if (answer.status() >= 300) {
-      throw EngineFailures.startFailed(
-          "network "
-              + spec.name()
-              + " cannot be created ("
-              + answer.json().path("message").asText()
-              + "); remove unused networks from the engine, or change the network's subnet");
-    }
-    return name;
+        name(inSwarm), name -> SessionNetwork.create(this, engine, name, spec, anchor.observes()));
   }
 
   /** Removes a container, and returns false if the engine refuses. */
@@ -300,6 +295,7 @@ final class EngineSession implements AutoCloseable {
   public void close() {
     losses.prepareToClose();
     anchor.stopReconnecting();
+    networks.values().forEach(SessionNetwork::close);
     boolean complete = false;
     try {
       complete = removeSession(id);

@@ -2,16 +2,19 @@ package io.swarm4j.docker.internal.pod;
 
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.docker.internal.helper.HelperContainer;
+import io.swarm4j.docker.internal.helper.NamespaceAccess;
 import io.swarm4j.docker.internal.helper.PortBridge;
 import io.swarm4j.model.internal.ComposeProject;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The containers of one slot: the task's container, and normally a {@link HelperContainer} that
- * owns the network namespace. The helper starts first, so faults apply from the task's first
- * packet.
+ * The containers of one slot. In a swarm with faults, these are the task's container and a {@link
+ * HelperContainer} that owns the network namespace. The helper starts first, so faults apply from
+ * the task's first packet. Otherwise the task's container normally has a {@link BareNamespace} and
+ * no helper.
  *
  * <p>One task at a time uses a pod. Under Compose's meaning, the next task of the slot restarts the
  * same container, which keeps its files and its address. A pod that cannot be used again is
@@ -30,8 +33,19 @@ final class Pod {
   private boolean retired;
   private boolean diskLost;
 
-  /** A helper, and the bridge to the ports of its network namespace. */
-  record Namespace(HelperContainer helper, PortBridge bridge) {}
+  /**
+   * A network namespace as one pod uses it.
+   *
+   * @param holder the id of the container that owns the namespace
+   * @param lost completes with an explanation when the pod's container has lost the namespace
+   */
+  record Namespace(
+      NamespaceAccess access, PortBridge bridge, String holder, CompletableFuture<String> lost) {
+    /** Returns the helper that owns the namespace, or null if a task's container owns it. */
+    @Nullable HelperContainer helper() {
+      return access instanceof HelperContainer helper ? helper : null;
+    }
+  }
 
   /**
    * Describes containers that have been created.
@@ -67,9 +81,17 @@ final class Pod {
     return namespace;
   }
 
+  /**
+   * Returns the access to the pod's own namespace, or null if it has none or uses that of another
+   * pod.
+   */
+  @Nullable NamespaceAccess ownAccess() {
+    return ownsNamespace && namespace != null ? namespace.access() : null;
+  }
+
   /** Returns the pod's own helper, or null if it has none or uses that of another pod. */
   @Nullable HelperContainer ownHelper() {
-    return ownsNamespace && namespace != null ? namespace.helper() : null;
+    return ownAccess() instanceof HelperContainer helper ? helper : null;
   }
 
   PodMounts mounts() {
@@ -101,7 +123,7 @@ final class Pod {
   synchronized boolean suits(TaskContext task) {
     return !retired
         && diskForSuccessor() != null
-        && (namespace == null || !namespace.helper().ended().isDone())
+        && (namespace == null || !namespace.lost().isDone())
         && task.service().task().equals(creator.service().task())
         && task.files().equals(creator.files());
   }
@@ -110,7 +132,7 @@ final class Pod {
    * Checks whether the pod has a namespace that is not about to end, so that a sidecar can join it.
    */
   synchronized boolean hasLastingNamespace() {
-    return inUse && !diskLost && namespace != null && !namespace.helper().ended().isDone();
+    return inUse && !diskLost && namespace != null && !namespace.lost().isDone();
   }
 
   synchronized void use(PodTask task) {

@@ -12,11 +12,11 @@ import io.swarm4j.docker.internal.container.DockerHealthChecks;
 import io.swarm4j.docker.internal.container.LogRotation;
 import io.swarm4j.docker.internal.container.NamedNetworks;
 import io.swarm4j.docker.internal.container.OtherContainers;
-import io.swarm4j.docker.internal.helper.HelperContainer;
 import io.swarm4j.model.ContainerHostName;
 import io.swarm4j.model.EngineOptions;
 import io.swarm4j.model.Network;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.store.View;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,8 +27,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Translates a task's spec into the requests that create the two containers of its {@link Pod}. The
- * helper gets the network settings, because the task's container joins the helper's namespace.
+ * Translates a task's spec into the requests that create the containers of its {@link Pod}. If the
+ * pod has a helper, that gets the network settings, because the task's container joins the helper's
+ * namespace.
  */
 record PodPlan(TaskContext task) {
   EngineOptions settings() {
@@ -50,8 +51,23 @@ record PodPlan(TaskContext task) {
     return Objects.requireNonNullElse(EngineOptions.serviceOf(networkMode()), "");
   }
 
-  boolean needsHelper() {
+  /** Returns whether the pod has an access to its network namespace that no other pod provides. */
+  boolean ownsNamespace() {
     return !networkMode().matches("none|(service|container):.*");
+  }
+
+  /**
+   * Checks whether the specs let the task's container own its network namespace. A namespace that
+   * another service joins must outlast the container, and another runtime may hide the container's
+   * sockets from the engine's host.
+   */
+  boolean worksWithoutHelper(View view) {
+    return networkMode().isEmpty()
+        && settings().runtime() == null
+        && view.services().stream()
+            .filter(other -> other.scope().equals(task.task().scope()))
+            .map(other -> other.spec().task().container().effectiveEngine().networkMode())
+            .noneMatch(mode -> task.service().name().equals(EngineOptions.serviceOf(mode)));
   }
 
   /**
@@ -73,8 +89,8 @@ record PodPlan(TaskContext task) {
   }
 
   /** Returns the task's places on the engine's networks, and creates the networks if necessary. */
-  Map<String, ContainerNetwork> endpoints(EngineSession session) {
-    Map<String, ContainerNetwork> endpoints = new LinkedHashMap<>();
+  Map<SessionNetwork, ContainerNetwork> endpoints(EngineSession session) {
+    Map<SessionNetwork, ContainerNetwork> endpoints = new LinkedHashMap<>();
     if (!networkMode().isEmpty()) {
       return endpoints;
     }
@@ -82,12 +98,13 @@ record PodPlan(TaskContext task) {
         Stream.concat(Stream.of(hostname()), NamedNetworks.nameInCompose(task).stream()).toList();
     NamedNetworks.withNames(task)
         .forEach((network, attachment) -> {
-          String name = session.network(network);
+          SessionNetwork onEngine = session.network(network);
           List<String> aliases = NamedNetworks.aliases(task, attachment, network, own);
           endpoints.put(
-              name,
+              onEngine,
               NamedNetworks.place(
-                  NamedNetworks.endpoint(task, network, name, aliases, endpoints.isEmpty())));
+                  NamedNetworks.endpoint(
+                      task, network, onEngine.name(), aliases, endpoints.isEmpty())));
         });
 
     if (endpoints.isEmpty()) {
@@ -170,10 +187,16 @@ record PodPlan(TaskContext task) {
         .withMacAddress(Objects.toString(container.getMacAddress(), ""));
   }
 
-  /** Makes a container join a helper's namespace. */
-  void join(CreateContainerCmd container, HelperContainer helper, boolean podman) {
-    ContainerPlan.join(container, "container:" + helper.id());
-    // Docker passes the helper's host name on by itself, and refuses another one.
+  /** Makes a container join the namespace of the container with the given id. */
+  void join(CreateContainerCmd container, String holder, boolean podman) {
+    ContainerPlan.join(container, "container:" + holder);
+    // Docker passes the holder's host name on by itself, and refuses another one.
     container.withHostName(podman ? hostname() : "");
+  }
+
+  /** Gives a container a namespace of its own, whose first network is the given one. */
+  void standAlone(CreateContainerCmd container, String network) {
+    Objects.requireNonNull(container.getHostConfig()).withNetworkMode(network);
+    container.withHostName(hostname());
   }
 }

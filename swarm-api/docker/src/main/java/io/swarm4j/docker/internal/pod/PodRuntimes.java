@@ -72,6 +72,7 @@ public final class PodRuntimes implements ContainerRuntimes {
   private final Time time;
   private final List<ServiceSpec> services;
   private final List<Stack> stacks;
+  private final boolean withFaults;
   private final Map<String, Payload> secrets = new HashMap<>();
   private final Supplier<EngineConnection> engines;
   private final CompletableFuture<Connected> connected = new CompletableFuture<>();
@@ -92,7 +93,14 @@ public final class PodRuntimes implements ContainerRuntimes {
       ProgramFronts fronts,
       DiskErasure erasure) {}
 
-  public PodRuntimes(Time time, List<Stack> stacks, Supplier<EngineConnection> engines) {
+  /**
+   * Creates the runtimes without opening any resources.
+   *
+   * @param withFaults whether the swarm has faults, for which each container needs a helper
+   */
+  public PodRuntimes(
+      Time time, List<Stack> stacks, boolean withFaults, Supplier<EngineConnection> engines) {
+    this.withFaults = withFaults;
     this.time = time;
     this.engines = engines;
     this.services = stacks.stream().flatMap(stack -> BuildOrder.of(stack).stream()).toList();
@@ -124,7 +132,9 @@ public final class PodRuntimes implements ContainerRuntimes {
           new Connected(
               tools,
               images,
-              resources.own(new EngineSession(tools, id, images.helper(), Anchor.GRACE, losses))));
+              resources.own(
+                  new EngineSession(
+                      tools, id, images.helper(), Anchor.GRACE, !withFaults, losses))));
     } catch (InterruptedException | RuntimeException | Error failure) {
       connected.completeExceptionally(failure);
     }

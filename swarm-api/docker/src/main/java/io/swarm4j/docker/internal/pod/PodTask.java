@@ -182,8 +182,8 @@ final class PodTask extends EngineTask {
     tools.hostNames().watch(context, new PodPlan(own.creator()).hostname(), exit());
     tools.work().execute(() -> awaitExit(own));
     if (namespace != null) {
-      // A container whose helper has gone has no network, so it is replaced.
-      Callbacks.thenAccept(namespace.helper().ended(), this::endWithoutNetwork);
+      // A container whose namespace has gone has no network, so it is replaced.
+      Callbacks.thenAccept(namespace.lost(), this::endWithoutNetwork);
     }
     if (!hasRunHooks) {
       runHooks(own);

@@ -10,8 +10,11 @@ import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.container.OtherContainers;
+import io.swarm4j.docker.internal.helper.BareNamespace;
+import io.swarm4j.docker.internal.helper.BareNamespace.Place;
 import io.swarm4j.docker.internal.helper.HelperContainer;
 import io.swarm4j.docker.internal.helper.KafkaAddresses;
+import io.swarm4j.docker.internal.helper.NamespaceAccess;
 import io.swarm4j.docker.internal.helper.PortBridge;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.PacketFaults;
@@ -28,12 +31,15 @@ import io.swarm4j.time.internal.Times;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,6 +106,9 @@ final class Pods {
         running.evict();
       }
       if (former != null && former.suits(context)) {
+        if (former.ownAccess() instanceof BareNamespace bare) {
+          bare.expectStart();
+        }
         task.succeed(former.latest());
         former.use(task);
         return former;
@@ -141,23 +150,39 @@ final class Pods {
         plan.container(
             engine, session, SessionImages.id(image), mounts, new OtherContainers(engine, views));
 
-    Pod.Namespace namespace =
-        plan.needsHelper()
-            ? newNamespace(plan, command)
-            : namespaceOf(task.task().scope(), plan.networkOwner());
     Closeables undo = new Closeables();
+    Map<SessionNetwork, ContainerNetwork> networks = plan.endpoints(session);
+    List<Place> places = plan.worksWithoutHelper(views.get()) ? reserve(networks) : List.of();
+    places.forEach(place -> undo.own(place::release));
+    Map<String, ContainerNetwork> endpoints = new LinkedHashMap<>();
+    networks.forEach((network, endpoint) -> endpoints.put(network.name(), endpoint));
+
+    Pod.Namespace namespace = null;
+    if (!places.isEmpty()) {
+      plan.standAlone(command, places.getFirst().network().name());
+    } else if (plan.ownsNamespace()) {
+      namespace = withHelper(plan, command, endpoints);
+      undo.own(namespace.access()::close);
+    } else {
+      namespace = namespaceOf(task.task().scope(), plan.networkOwner());
+    }
     try {
-      if (namespace != null && plan.needsHelper()) {
-        undo.own(namespace.helper());
-      }
       if (namespace != null && !plan.isOnHost()) {
-        plan.join(command, namespace.helper(), engine.isPodman());
+        plan.join(command, namespace.holder(), engine.isPodman());
       }
-      String id = engine.create(command, Map.of());
+      String id = tools.onEngine().create(command, places.isEmpty() ? Map.of() : endpoints);
       undo.own(() -> session.remove(id));
       mounts.fill(id);
       mounts.requireVisible(id);
-      return new Pod(task, disk, id, namespace, plan.needsHelper(), mounts);
+      if (!places.isEmpty()) {
+        namespace =
+            namespace(
+                plan,
+                new BareNamespace(
+                    tools, id, places, () -> Objects.requireNonNull(session.anchor().contact())),
+                id);
+      }
+      return new Pod(task, disk, id, namespace, plan.ownsNamespace(), mounts);
     } catch (RuntimeException refused) {
       undo.close();
       throw mounts.explain(refused);
@@ -165,6 +190,28 @@ final class Pods {
       undo.close();
       throw failure;
     }
+  }
+
+  /**
+   * Reserves an address on each network, and writes it into the endpoint. Returns no address if one
+   * of the networks has none, in which case only a helper can keep the addresses across restarts.
+   */
+  private static List<Place> reserve(Map<SessionNetwork, ContainerNetwork> endpoints) {
+    List<Place> places =
+        endpoints.keySet().stream()
+            .flatMap(network -> Stream.ofNullable(network.reserve()))
+            .toList();
+    if (places.size() < endpoints.size()) {
+      places.forEach(Place::release);
+      return List.of();
+    }
+    Iterator<Place> next = places.iterator();
+    endpoints
+        .values()
+        .forEach(endpoint ->
+            endpoint.withIpamConfig(
+                new ContainerNetwork.Ipam().withIpv4Address(next.next().address().toString())));
+    return places;
   }
 
   /** Returns the mounts of the first container of each service that {@code volumes_from} names. */
@@ -186,19 +233,24 @@ final class Pods {
     return inherited;
   }
 
-  private Pod.Namespace newNamespace(PodPlan plan, CreateContainerCmd ofTask) throws IOException {
-    Map<String, ContainerNetwork> endpoints = plan.endpoints(session);
+  private Pod.Namespace withHelper(
+      PodPlan plan, CreateContainerCmd ofTask, Map<String, ContainerNetwork> endpoints)
+      throws IOException {
     HelperContainer helper = startHelper(plan, ofTask, endpoints);
     session.losses().watch(helper, plan.task().name(), () -> tasksIn(helper));
     if (faults != null && !plan.isOnHost()) {
       helper.resolveHost(PodPlan.namesOfHost(Objects.requireNonNull(ofTask.getHostConfig())));
     }
-    return new Pod.Namespace(
-        helper,
+    return namespace(plan, helper, helper.id());
+  }
+
+  private Pod.Namespace namespace(PodPlan plan, NamespaceAccess access, String holder) {
+    PortBridge bridge =
         new PortBridge(
-            helper,
+            access,
             tools.work(),
-            KafkaAddresses.replacementsFor(plan.task().service(), views.get())));
+            KafkaAddresses.replacementsFor(plan.task().service(), views.get()));
+    return new Pod.Namespace(access, bridge, holder, access.ended());
   }
 
   /**
@@ -225,7 +277,7 @@ final class Pods {
    * counts as started before its pod exists, so this method waits for the pod.
    */
   private Pod.@Nullable Namespace namespaceOf(String scope, String service)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     if (service.isEmpty()) {
       return null;
     }
@@ -239,7 +291,10 @@ final class Pods {
             && pod.creator().task().scope().equals(scope)
             && pod.creator().service().name().equals(service)
             && pod.hasLastingNamespace()) {
-          return pod.namespace();
+          Pod.Namespace joined = forSidecar(pod);
+          if (joined != null) {
+            return joined;
+          }
         }
       }
       Times.sleep(OWNER_POLL_MILLIS);
@@ -250,13 +305,36 @@ final class Pods {
             + ", which has no running container with a network; name a service that has one");
   }
 
+  /**
+   * Returns the namespace of a pod for a container that joins it, or null if it does not exist yet.
+   * The pod has no helper if it is older than the sidecar's service. Its namespace then ends with
+   * the current run of its container.
+   */
+  private static Pod.@Nullable Namespace forSidecar(Pod owner) throws IOException {
+    Pod.Namespace namespace = Objects.requireNonNull(owner.namespace());
+    if (!(owner.ownAccess() instanceof BareNamespace bare)) {
+      return namespace;
+    }
+    PodTask task = owner.user();
+    return task == null || !bare.hasStarted()
+        ? null
+        : new Pod.Namespace(
+            bare,
+            namespace.bridge(),
+            namespace.holder(),
+            task.exit()
+                .toCompletableFuture()
+                .handle((_, _) -> "the container whose network it shares has exited"));
+  }
+
   /** Puts the current faults in force for a task that is about to start in its pod. */
   void connect(TaskContext task, Pod pod) {
     Pod.Namespace namespace = pod.namespace();
-    HelperContainer own = pod.ownHelper();
+    NamespaceAccess own = pod.ownAccess();
     if (own != null) {
       own.addresses().values().forEach(address -> byAddress.put(address, pod));
     }
+
     if (faults == null || !(task.names() instanceof Relays relays)) {
       return;
     }
@@ -266,10 +344,10 @@ final class Pods {
       relays.hasForeignNetwork(task.task().id());
       return;
     }
-    if (own != null) {
-      faults.attach(task.task().id(), own);
+    if (own instanceof HelperContainer helper) {
+      faults.attach(task.task().id(), helper);
     } else if (namespace != null) {
-      faults.share(task.task().id(), namespace.helper());
+      faults.share(task.task().id(), Objects.requireNonNull(namespace.helper()));
     }
     relays.covers(task.task().id());
   }
@@ -362,15 +440,15 @@ final class Pods {
   }
 
   private void retire(Pod pod) {
-    HelperContainer helper = pod.ownHelper();
+    NamespaceAccess own = pod.ownAccess();
     if (closing || !pod.retire()) {
       return;
     }
-    if (helper != null) {
-      helper.drain();
-      helper.close();
+    if (own != null) {
+      own.drain();
+      own.close();
       byAddress.values().remove(pod);
-      if (faults != null) {
+      if (faults != null && own instanceof HelperContainer helper) {
         faults.detach(helper);
       }
     }

@@ -133,7 +133,7 @@ final class ProgramFronts implements AutoCloseable {
       Map<String, ContainerNetwork> endpoints = new LinkedHashMap<>();
       names.forEach((network, aliases) ->
           endpoints.put(
-              session.network(network),
+              session.network(network).name(),
               new ContainerNetwork().withAliases(NamedNetworks.alsoQualified(aliases, network))));
       front = new Front(session.start(session.helper(program.name()), endpoints), names);
       fronts.put(program.id(), front);

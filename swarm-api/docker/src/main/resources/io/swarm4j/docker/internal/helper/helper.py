@@ -312,16 +312,22 @@ def ipv4_endpoint(text: str) -> str:
     return f"{socket.inet_ntoa(raw[-4:])} {int(port, 16)}" if is_ipv4 else ""
 
 
-def list_sockets(protocol: str, *states: str) -> str:
-    """Returns a line "LOCAL PORT REMOTE PORT" for each socket that has one of the states."""
+def list_sockets(process: str, protocol: str, *states: str) -> str:
+    """Returns a line "LOCAL PORT REMOTE PORT" for each socket that has one of the states.
+
+    The sockets are those in the network namespace of a process, which may be "self".
+    """
     lines = []
-    for path in (f"/proc/net/{protocol}", f"/proc/net/{protocol}6"):
-        if os.path.exists(path):
-            with open(path, "rb") as table:
-                for row in table.read().decode().splitlines()[1:]:
-                    _, local, remote, state, _ = row.split(None, 4)
-                    if state in states and ipv4_endpoint(local):
-                        lines.append(f"{ipv4_endpoint(local)} {ipv4_endpoint(remote)}\n")
+    for name in (protocol, protocol + "6"):
+        try:
+            with open(f"/proc/{process}/net/{name}", "rb") as table:
+                rows = table.read().decode().splitlines()[1:]
+        except (FileNotFoundError, ProcessLookupError):
+            continue  # The process has ended, or the kernel has no IPv6.
+        for row in rows:
+            _, local, remote, state, _ = row.split(None, 4)
+            if state in states and ipv4_endpoint(local):
+                lines.append(f"{ipv4_endpoint(local)} {ipv4_endpoint(remote)}\n")
     return "".join(lines)
 
 
@@ -359,6 +365,8 @@ def erase(folder: str) -> None:
 def answer(command: str, *words: str) -> str:
     if command == "sockets":
         return list_sockets(*words)
+    if command == "pid":
+        return str(os.getpid())
     if command == "resolved":
         return "\n".join(address for each in Lookup.begun for address in each.result())
     if command == "resolve":

@@ -17,6 +17,7 @@ import io.swarm4j.docker.internal.helper.HelperContainer;
 import io.swarm4j.docker.internal.image.PulledImages;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Losses;
+import io.swarm4j.internal.SwarmInternals;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.NetworkSpec;
@@ -28,6 +29,7 @@ import io.swarm4j.testing.Polling;
 import io.swarm4j.testing.TestTask;
 import io.swarm4j.time.RealTime;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,6 +92,10 @@ class PodFailuresTest {
   }
 
   private Swarm startSwarm() {
+    return startSwarm(true);
+  }
+
+  private Swarm startSwarm(boolean faults) {
     Map<String, String> settings =
         Map.of("DOCKER_HOST", proxy.address().toString(), "swarm4j.helper-image", image);
     settings.forEach((name, value) -> {
@@ -98,13 +105,13 @@ class PodFailuresTest {
     return resources.own(
         Swarm.builder()
             .containers()
-            .faults(true)
+            .faults(faults)
             .image("code", task -> new CountDownLatch(1).await())
             .start());
   }
 
   private EngineSession newSession(String id, Duration grace) {
-    return resources.own(new EngineSession(tools, id, image, grace, new PodLosses()));
+    return resources.own(new EngineSession(tools, id, image, grace, true, new PodLosses()));
   }
 
   private static ServiceSpec sleeper() {
@@ -130,7 +137,7 @@ class PodFailuresTest {
     for (Fate fate : List.of(new Fate.Refuse("busy"), new Fate.Empty(), Fate.CUT_BEFORE)) {
       proxy.rule(request -> request.startsWith("GET") && request.contains(list) ? fate : Fate.PASS);
       try (EngineSession next =
-          new EngineSession(tools, "next", image, Anchor.GRACE, new PodLosses())) {
+          new EngineSession(tools, "next", image, Anchor.GRACE, true, new PodLosses())) {
         next.awaitAnchor();
         proxy.rule(request -> Fate.PASS);
       }
@@ -144,7 +151,7 @@ class PodFailuresTest {
   @Tag("engines")
   void theNextSessionRemovesWhatAClosingSessionCouldNotList() throws Exception {
     EngineSession session =
-        new EngineSession(tools, "closed", image, Anchor.GRACE, new PodLosses());
+        new EngineSession(tools, "closed", image, Anchor.GRACE, true, new PodLosses());
     session.awaitAnchor();
     proxy.rule(
         request -> request.contains("/containers/json") ? new Fate.Refuse("busy") : Fate.PASS);
@@ -169,7 +176,7 @@ class PodFailuresTest {
   }
 
   private boolean survivesAnotherSession(String id) {
-    new EngineSession(tools, "next", image, Anchor.GRACE, new PodLosses()).close();
+    new EngineSession(tools, "next", image, Anchor.GRACE, true, new PodLosses()).close();
     return !containersOf(id).isEmpty();
   }
 
@@ -285,6 +292,65 @@ class PodFailuresTest {
     assertThat(failed).isTrue();
     assertThat(host.docker("inspect", "-f", "{{.HostConfig.CapAdd}}", helperOf("box")))
         .contains("NET_ADMIN");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"POST .*/containers/create.*", "POST .*/start.*"})
+  @Tag("engines")
+  void eachContainerGetsAHelperIfTheEngineRefusesAnObservingAnchor(String refused) {
+    AtomicBoolean failed = new AtomicBoolean();
+    proxy.rule(request ->
+        request.matches(refused) && !failed.getAndSet(true)
+            ? new Fate.Refuse("no host namespaces")
+            : Fate.PASS);
+    Swarm swarm = startSwarm(false);
+    swarm.services().apply(sleeper());
+    swarm.services().awaitConverged("box", LIMIT);
+
+    assertThat(helperOf("box")).isNotEmpty();
+    assertThat(host.docker("ps", "-aq", "--filter", "name=helper[0-9]+-anchor")).hasLineCount(1);
+    assertThat(host.docker("inspect", "-f", "{{.HostConfig.PidMode}}", helperOf("anchor")))
+        .isNotEqualTo("host");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "5, true"})
+  @Tag("engines")
+  void aContainerGetsAHelperOnlyIfParallelSwarmsKeepTakingTheFreeSubnet(
+      int taken, boolean hasHelper) {
+    // The first request of each attempt finds a free subnet, and the second one asks for it.
+    AtomicInteger requests = new AtomicInteger();
+    proxy.rule(request ->
+        request.contains("/networks/create")
+                && requests.incrementAndGet() % 2 == 0
+                && requests.get() <= 2 * taken
+            ? new Fate.Refuse("Pool overlaps")
+            : Fate.PASS);
+    Swarm swarm = startSwarm(false);
+    swarm.services().apply(sleeper());
+    swarm.services().awaitConverged("box", LIMIT);
+
+    assertThat(!helperOf("box").isEmpty()).isEqualTo(hasHelper);
+    assertThat(host.docker("network", "ls", "-q", "--filter=label=io.swarm4j.session"))
+        .hasLineCount(1);
+  }
+
+  @Test
+  @Tag("engines")
+  void theLostHelperOfANetworkIsReportedAndReplaced() throws IOException {
+    Swarm swarm = startSwarm(false);
+    swarm.services().apply(ServiceSpec.of("web", image).withArgs("httpd", "-f").withPort(0, 80));
+    swarm.services().awaitConverged("web", LIMIT);
+
+    host.docker("kill", helperOf("network"));
+
+    assertThat(SwarmInternals.lossesOf(swarm).verified())
+        .map(Losses.Loss::cause)
+        .singleElement()
+        .asString()
+        .contains("the helper container of the network");
+    var page = (HttpURLConnection) swarm.services().uri("web", 80).toURL().openConnection();
+    assertThat(page.getResponseCode()).isEqualTo(404);
   }
 
   @Test

@@ -15,7 +15,8 @@ public final class TestPods {
   /** Opens a session on an engine, with the given response timeout. */
   public static ContainerRuntimes open(EngineAddress engine, Duration limit, String helperImage) {
     PodRuntimes runtimes =
-        new PodRuntimes(new RealTime(), List.of(), () -> EngineConnection.open(engine, limit));
+        new PodRuntimes(
+            new RealTime(), List.of(), false, () -> EngineConnection.open(engine, limit));
     System.setProperty("swarm4j.helper-image", helperImage);
     try {
       runtimes.connect();
