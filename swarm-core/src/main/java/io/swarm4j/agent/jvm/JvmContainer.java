@@ -179,6 +179,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder, O
     TaskThreads threads =
         new TaskThreads(
             time,
+            runtime.scans(),
             threadName,
             new TaskCode(entryPoints),
             context.service().isFenced(),
@@ -581,9 +582,12 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder, O
   @Override
   public CompletionStage<Usage> usage() {
     LiveTask task = live;
-    return CompletableFuture.completedFuture(
-        task == null
-            ? new Usage(0, 0, 0)
-            : new Usage(task.threads().cpuNanos(), 0, task.threads().count()));
+    if (task == null) {
+      return CompletableFuture.completedFuture(new Usage(0, 0, 0));
+    }
+    // The agent needs the final usage at once, and the teardown measures the threads anyway.
+    return task.isEnding()
+        ? CompletableFuture.completedFuture(task.threads().lastUsage())
+        : task.threads().usage();
   }
 }

@@ -55,6 +55,7 @@ public final class JvmRuntime implements Runtime {
   private final String threadPrefix;
   private final Loop loop;
   private final BlockingWork work;
+  private final ThreadScans scans;
   private final TeardownQueue teardowns;
   private final OpenContainers<JvmContainer> containers =
       new OpenContainers<>("the in-JVM runtime");
@@ -70,6 +71,7 @@ public final class JvmRuntime implements Runtime {
     this.threadPrefix = builder.threadPrefix;
     this.loop = time.newLoop(threadPrefix + "-runtime");
     this.work = new BlockingWork(time, threadPrefix + "-work", loop);
+    this.scans = new ThreadScans(work);
     this.teardowns = new TeardownQueue(work, loop);
   }
 
@@ -166,6 +168,10 @@ public final class JvmRuntime implements Runtime {
 
   RemainingThreads remainingThreads() {
     return remainingThreads;
+  }
+
+  ThreadScans scans() {
+    return scans;
   }
 
   @Nullable HealthCallback callback(String name) {

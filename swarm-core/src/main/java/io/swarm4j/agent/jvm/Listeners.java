@@ -160,7 +160,7 @@ final class Listeners {
       servers.add(task.own(new ServedSocket.Server()));
     }
     bind(servers, port);
-    servers.forEach(server -> task.spawn(() -> accept(server, handler)));
+    servers.forEach(server -> task.spawnAcceptLoop(() -> accept(server, handler)));
   }
 
   private void accept(ServedSocket.Server server, JvmTask.ConnectionHandler handler) {

@@ -673,7 +673,18 @@ final class LiveTask implements JvmTask, StopState {
 
   @Override
   public Thread spawn(Runnable code) {
-    Thread thread = threads.spawn(() -> guarded(code));
+    return interruptIfOver(threads.spawn(() -> guarded(code)));
+  }
+
+  /**
+   * Runs a loop that accepts connections on a virtual thread, which no scan of threads has to
+   * visit.
+   */
+  void spawnAcceptLoop(Runnable loop) {
+    interruptIfOver(threads.spawnVirtual("accept", () -> guarded(loop)));
+  }
+
+  private Thread interruptIfOver(Thread thread) {
     synchronized (lock) {
       if (outcome != null) {
         thread.interrupt();

@@ -1,25 +1,32 @@
 package io.swarm4j.agent.jvm;
 
+import io.swarm4j.agent.Container.Usage;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.RealThread;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BiConsumer;
 
 /**
  * Tracks the threads of a task through a dedicated thread group. The group contains the threads
- * that the task spawns, and all threads that those threads start. This class is thread-safe.
+ * that the task spawns, and all threads that those threads start.
+ *
+ * <p>Listing the group is {@linkplain ThreadScans expensive}, so that happens only when the task's
+ * usage is read, when the task ends, or if the task is fenced. This class is thread-safe, and never
+ * lists the group while it holds its lock.
  */
 final class TaskThreads {
   /** The tasks whose runtime was closed while their threads were still running. */
@@ -28,7 +35,9 @@ final class TaskThreads {
   /** The group is no subclass, which would keep the application's class loader in memory. */
   private final ThreadGroup group = new ThreadGroup("swarm-task");
 
+  private final String name;
   private final ThreadFactory factory;
+  private final ThreadScans scans;
   private final ThreadOwnership ownership;
   private final BiConsumer<List<Thread>, List<Thread>> remaining;
   private final Set<Thread> spawned = new LinkedHashSet<>();
@@ -37,10 +46,10 @@ final class TaskThreads {
   private final Set<Thread> finished = new LinkedHashSet<>();
 
   /**
-   * The last measured CPU time in nanoseconds, by thread id, of the group's threads that were not
-   * started through {@link #spawn}.
+   * The last measured CPU time in nanoseconds of the group's threads that were not started through
+   * {@link #spawn}.
    */
-  private final Map<Long, Long> measured = new HashMap<>();
+  private final Map<Thread, Long> measured = new HashMap<>();
 
   private long nanosOfEnded;
 
@@ -53,11 +62,14 @@ final class TaskThreads {
    */
   TaskThreads(
       Time time,
+      ThreadScans scans,
       String name,
       TaskCode code,
       boolean fenced,
       BiConsumer<List<Thread>, List<Thread>> remaining) {
 
+    this.name = name;
+    this.scans = scans;
     this.factory = time.newThreads(name, group);
     this.ownership = new ThreadOwnership(code, fenced, this::liveThreads);
     this.remaining = remaining;
@@ -81,10 +93,22 @@ final class TaskThreads {
       List<Thread> unexamined,
       boolean calm) {}
 
-  /** Starts a thread that belongs to the task. */
-  synchronized Thread spawn(Runnable work) {
+  /** Starts a platform thread that belongs to the task. */
+  Thread spawn(Runnable work) {
+    return start(factory, work);
+  }
+
+  /**
+   * Starts a virtual thread that belongs to the task. It must run none of the task's code, because
+   * the threads that it would start are outside the task's group, and it has no CPU time.
+   */
+  Thread spawnVirtual(String purpose, Runnable work) {
+    return start(RealThread.virtualThreads(name + "-" + purpose), work);
+  }
+
+  private synchronized Thread start(ThreadFactory kind, Runnable work) {
     Thread thread =
-        factory.newThread(() -> {
+        kind.newThread(() -> {
           try {
             ownership.enter();
             work.run();
@@ -123,7 +147,7 @@ final class TaskThreads {
 
   /** Reports the threads that are still alive when the task has ended. */
   void reportRemaining(List<Thread> alive) {
-    List<Thread> own = alive.stream().filter(ownership::isOfOwnExecutor).toList();
+    List<Thread> own = ownership.ofOwnExecutors(alive);
     remaining.accept(
         own,
         alive.stream()
@@ -133,7 +157,7 @@ final class TaskThreads {
 
   /** Reports the executors that keep the task from ending, because nothing shuts them down. */
   void reportOwnExecutors(List<Thread> waiting) {
-    remaining.accept(waiting.stream().filter(ownership::isOfOwnExecutor).toList(), List.of());
+    remaining.accept(ownership.ofOwnExecutors(waiting), List.of());
   }
 
   /** Returns the spawned threads that have not finished their work. */
@@ -142,21 +166,47 @@ final class TaskThreads {
   }
 
   /** Returns the threads of which only a stack dump can tell whether they work for the task. */
-  synchronized List<Thread> candidates() {
-    return unspawnedThreads().stream().filter(ownership::mayWorkForTheTask).toList();
+  List<Thread> candidates() {
+    if (!ownership.claimsUnspawned()) {
+      return List.of();
+    }
+    List<Thread> live = liveThreads();
+    return unspawned(live).stream()
+        .filter(thread -> ownership.mayWorkForTheTask(thread, live))
+        .toList();
   }
 
   /**
    * Takes a snapshot of the live threads in the task's thread group. The snapshot separates the
-   * threads that keep the task from ending from those that are idle.
+   * threads that keep the task from ending from those that are idle. The idle threads of a task
+   * that is not fenced are listed only when no thread works any more.
    */
   Snapshot snapshot() {
-    Map<Long, ThreadInfo> dumps = StackDumps.SHARED.of(candidates());
-    List<Thread> working;
+    while (true) {
+      // A scan misses both threads if one of them starts the other and ends. An empty result
+      // therefore counts only if no thread was constructed or has ended during two scans.
+      long constructed = ownership.constructed();
+      List<Thread> candidates = candidates();
+      Snapshot snapshot = examine(StackDumps.SHARED.of(candidates));
+      if (!snapshot.working().isEmpty()
+          || (ownership.constructed() == constructed
+              && candidates.stream().allMatch(Thread::isAlive))) {
+        return snapshot;
+      }
+    }
+  }
+
+  private Snapshot examine(Map<Long, ThreadInfo> dumps) {
+    Set<Thread> working = new LinkedHashSet<>(spawned());
+    if (!working.isEmpty() && !ownership.claimsUnspawned()) {
+      return new Snapshot(List.copyOf(working), List.of(), List.of(), List.of(), false);
+    }
+    List<Thread> live = liveThreads();
     List<Thread> others;
     synchronized (this) {
-      working = new ArrayList<>(spawned);
-      others = unspawnedThreads();
+      working.addAll(spawned);
+      others = unspawned(live);
+      measure(others);
     }
     List<Thread> idle = new ArrayList<>();
     List<Thread> claimed = new ArrayList<>();
@@ -164,12 +214,12 @@ final class TaskThreads {
     boolean calm = working.isEmpty();
     for (Thread thread : others) {
       ThreadInfo dump = dumps.get(thread.threadId());
-      if (!ownership.mayWorkForTheTask(thread)) {
+      if (!ownership.mayWorkForTheTask(thread, live)) {
         idle.add(thread);
       } else if (dump == null) {
         unexamined.add(thread);
         calm = false;
-      } else if (ownership.worksForTheTask(thread, dump)) {
+      } else if (ownership.worksForTheTask(thread, dump, live)) {
         claimed.add(thread);
         calm &= ThreadOwnership.waitsForWork(dump.getStackTrace());
       } else {
@@ -178,29 +228,23 @@ final class TaskThreads {
     }
     working.addAll(claimed);
     working.addAll(unexamined);
-    return new Snapshot(working, idle, claimed, unexamined, calm);
+    return new Snapshot(List.copyOf(working), idle, claimed, unexamined, calm);
   }
 
   /**
    * Returns the threads of the group that were not started through {@link #spawn}, except for
    * threads that the JDK shares.
    */
-  private List<Thread> unspawnedThreads() {
-    return liveThreads().stream()
+  private synchronized List<Thread> unspawned(List<Thread> live) {
+    return live.stream()
         .filter(thread -> !spawned.contains(thread) && !finished.contains(thread))
+        .filter(Thread::isAlive)
         .filter(thread -> !ThreadOwnership.isSharedByJvm(thread))
         .toList();
   }
 
   private List<Thread> liveThreads() {
-
-    Thread[] all = new Thread[32];
-    int count = group.enumerate(all);
-    while (count == all.length) {
-      all = new Thread[2 * count];
-      count = group.enumerate(all);
-    }
-    return Arrays.asList(all).subList(0, count);
+    return scans.now(group);
   }
 
   /**
@@ -216,7 +260,8 @@ final class TaskThreads {
   }
 
   private static void forgetEndedTasks() {
-    ABANDONED.removeIf(left -> left.threads().liveThreads().isEmpty());
+    ABANDONED.removeIf(
+        left -> left.threads().spawned().isEmpty() && left.threads().liveThreads().isEmpty());
   }
 
   /**
@@ -249,42 +294,53 @@ final class TaskThreads {
     return List.copyOf(finished);
   }
 
-  /** Returns the number of live threads in the task's group, without those that the JDK shares. */
-  synchronized int count() {
-    return spawned.size() + unspawnedThreads().size();
+  /**
+   * Measures the task's threads in the background, and returns the result as {@link #lastUsage}
+   * does.
+   */
+  CompletionStage<Usage> usage() {
+    return scans
+        .later(group)
+        .thenApply(live -> {
+          measure(unspawned(live));
+          return lastUsage();
+        });
   }
 
   /**
-   * Returns the CPU time that the task's threads have used, in nanoseconds.
-   *
-   * <p>The JVM discards the CPU time of a thread when the thread ends. An ended thread is therefore
-   * counted with the time that the previous call measured, unless the thread was started through
-   * {@link #spawn}.
+   * Returns the CPU time and the number of the task's threads, without those that the JDK shares.
+   * The threads that were not started through {@link #spawn} count as they were last measured,
+   * because the JVM discards the CPU time of a thread when the thread ends.
    */
-  synchronized long cpuNanos() {
-    measureUnspawned();
-    return nanosOfEnded
-        + measured.values().stream().mapToLong(Long::longValue).sum()
-        + spawned.stream().mapToLong(TaskThreads::cpuNanos).sum();
+  synchronized Usage lastUsage() {
+    long nanos =
+        nanosOfEnded
+            + measured.values().stream().mapToLong(Long::longValue).sum()
+            + spawned.stream().mapToLong(TaskThreads::cpuNanos).sum();
+    return new Usage(nanos, 0, spawned.size() + measured.size());
   }
 
   /**
    * Records the CPU time of the threads that, unlike spawned threads, do not record it when they
    * end.
    */
-  synchronized void measureUnspawned() {
-    Map<Long, Long> before = new HashMap<>(measured);
-    measured.clear();
-    for (Thread thread : unspawnedThreads()) {
-      Long earlier = before.remove(thread.threadId());
-      measured.put(thread.threadId(), Math.max(earlier == null ? 0 : earlier, cpuNanos(thread)));
+  void measureUnspawned() {
+    measure(unspawned(liveThreads()));
+  }
+
+  private synchronized void measure(List<Thread> unspawned) {
+    // Scans can arrive out of order, so only its end removes a thread.
+    unspawned.forEach(thread -> measured.merge(thread, cpuNanos(thread), Math::max));
+    for (Thread thread : List.copyOf(measured.keySet())) {
+      if (!thread.isAlive()) {
+        nanosOfEnded += Objects.requireNonNull(measured.remove(thread));
+      }
     }
-    nanosOfEnded += before.values().stream().mapToLong(Long::longValue).sum();
   }
 
   private static long cpuNanos(Thread thread) {
     ThreadMXBean bean = ManagementFactory.getThreadMXBean();
-    return bean.isThreadCpuTimeSupported()
+    return bean.isThreadCpuTimeSupported() && !thread.isVirtual()
         ? Math.max(0, bean.getThreadCpuTime(thread.threadId()))
         : 0;
   }

@@ -59,6 +59,7 @@ final class ThreadCreations {
   private final NavigableMap<Long, Purpose> records = new TreeMap<>();
 
   private int pruneAt = 2 * RECENT;
+  private long ownCount;
 
   ThreadCreations(TaskCode code, Supplier<List<Thread>> liveThreads) {
     this.code = code;
@@ -70,9 +71,15 @@ final class ThreadCreations {
     CREATOR.set(new WeakReference<>(ownThread));
   }
 
-  /** Returns the purpose for which a live thread of the task's group was created. */
-  Purpose purposeOf(Thread thread) {
-    List<Thread> live = liveThreads.get();
+  /** Returns how many threads the task's code has constructed for itself. */
+  synchronized long ownCount() {
+    return ownCount;
+  }
+
+  /**
+   * Returns the purpose for which a thread was created, given all live threads of the task's group.
+   */
+  Purpose purposeOf(Thread thread, List<Thread> live) {
     long position = position(thread);
     synchronized (this) {
       Map.Entry<Long, Purpose> record = records.lowerEntry(position);
@@ -95,6 +102,7 @@ final class ThreadCreations {
 
   private synchronized void record(long id, Purpose purpose) {
     records.put(-id, purpose);
+    ownCount += purpose == Purpose.POSSIBLY_SHARED ? 0 : 1;
     if (records.size() >= pruneAt) {
       Set<Long> needed = new HashSet<>();
       liveThreads.get().forEach(thread -> needed.add(records.lowerKey(position(thread))));

@@ -33,12 +33,14 @@ final class ThreadOwnership {
 
   private final TaskCode code;
   private final ThreadCreations creations;
+  private final Supplier<List<Thread>> liveThreads;
   private final boolean fenced;
   private volatile boolean released;
 
   ThreadOwnership(TaskCode code, boolean fenced, Supplier<List<Thread>> liveThreads) {
     this.code = code;
     this.fenced = fenced;
+    this.liveThreads = liveThreads;
     this.creations = new ThreadCreations(code, liveThreads);
   }
 
@@ -58,7 +60,8 @@ final class ThreadOwnership {
   boolean mayShareCurrentThread() {
     Thread current = Thread.currentThread();
     // A thread reads its own stack without pausing the JVM.
-    return fenced && mayBeShared(creations.purposeOf(current), current.getStackTrace());
+    return fenced
+        && mayBeShared(creations.purposeOf(current, liveThreads.get()), current.getStackTrace());
   }
 
   private static boolean mayBeShared(Purpose purpose, StackTraceElement[] stack) {
@@ -70,9 +73,15 @@ final class ThreadOwnership {
     };
   }
 
-  /** Checks whether a thread belongs to an executor that the code of a fenced task has created. */
-  boolean isOfOwnExecutor(Thread thread) {
-    return fenced && creations.purposeOf(thread) == Purpose.OWN_POOL;
+  /** Selects the threads that belong to an executor that the code of a fenced task has created. */
+  List<Thread> ofOwnExecutors(List<Thread> threads) {
+    if (!fenced) {
+      return List.of();
+    }
+    List<Thread> live = liveThreads.get();
+    return threads.stream()
+        .filter(thread -> creations.purposeOf(thread, live) == Purpose.OWN_POOL)
+        .toList();
   }
 
   /** Checks whether the user should learn that a thread outlives the task. */
@@ -80,9 +89,23 @@ final class ThreadOwnership {
     return !released && (fenced || !thread.isDaemon());
   }
 
-  /** Checks whether a thread can work for the task, so that its stack has to be examined. */
-  boolean mayWorkForTheTask(Thread thread) {
-    return fenced && !released && creations.purposeOf(thread) != Purpose.POSSIBLY_SHARED;
+  /** Checks whether threads that were not spawned can belong to the task. */
+  boolean claimsUnspawned() {
+    return fenced && !released;
+  }
+
+  /** Returns a number that grows whenever the task constructs a thread that can belong to it. */
+  long constructed() {
+    return claimsUnspawned() ? creations.ownCount() : 0;
+  }
+
+  /**
+   * Checks whether a thread can work for the task, so that its stack has to be examined.
+   *
+   * @param live the threads of the task's group
+   */
+  boolean mayWorkForTheTask(Thread thread, List<Thread> live) {
+    return claimsUnspawned() && creations.purposeOf(thread, live) != Purpose.POSSIBLY_SHARED;
   }
 
   /** Checks whether a thread is shared by the whole JVM, and therefore never belongs to a task. */
@@ -94,9 +117,9 @@ final class ThreadOwnership {
    * Checks whether a thread is doing work for the task, or is waiting to run scheduled work. The
    * thread must have passed {@link #mayWorkForTheTask}.
    */
-  boolean worksForTheTask(Thread thread, ThreadInfo dump) {
+  boolean worksForTheTask(Thread thread, ThreadInfo dump, List<Thread> live) {
     StackTraceElement[] stack = dump.getStackTrace();
-    if (mayBeShared(creations.purposeOf(thread), stack)) {
+    if (mayBeShared(creations.purposeOf(thread, live), stack)) {
       return false;
     }
     if (thread.isDaemon() && !UNNAMED.matcher(thread.getName()).matches()) {

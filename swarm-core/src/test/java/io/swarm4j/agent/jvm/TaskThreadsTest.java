@@ -10,6 +10,9 @@ import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.testing.TestTask;
 import io.swarm4j.time.RealTime;
 import java.lang.management.ManagementFactory;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -548,5 +551,67 @@ class TaskThreadsTest {
     if (time.nanoTime() - begin < SECONDS.toNanos(1)) {
       assertThat(StackDumps.SHARED.count()).isEqualTo(before);
     }
+  }
+
+  @Test
+  void aFencedTaskWaitsForThreadsThatEachStartTheNextAndEnd() throws Exception {
+    CountDownLatch hops = new CountDownLatch(3000);
+    // The other threads make a scan last long enough for a handover.
+    for (int i = 0; i < 1000; i++) {
+      Thread.ofPlatform()
+          .daemon()
+          .start(() -> {
+            try {
+              hops.await();
+            } catch (InterruptedException _) {
+              Thread.currentThread().interrupt();
+            }
+          });
+    }
+    Container container = run(_ -> relay(hops), End.KILL);
+
+    await(container.exit());
+
+    assertThat(hops.getCount()).isZero();
+  }
+
+  private static void relay(CountDownLatch hops) {
+    hops.countDown();
+    if (hops.getCount() > 0) {
+      new Thread(() -> relay(hops)).start();
+    }
+  }
+
+  @Test
+  void aTaskThatIsNotFencedCostsTwoScansAndRunsOnlyItsAcceptLoopOnAVirtualThread()
+      throws Exception {
+    fenced = false;
+    CompletableFuture<InetSocketAddress> server = new CompletableFuture<>();
+    CompletableFuture<ThreadGroup> group = new CompletableFuture<>();
+    Container container =
+        start(task -> {
+          InetSocketAddress free;
+          try (ServerSocket probe = new ServerSocket(0, 1, task.address())) {
+            free = new InetSocketAddress(task.address(), probe.getLocalPort());
+          }
+          task.serve(free.getPort(), _ -> note());
+          group.complete(Thread.currentThread().getThreadGroup());
+          server.complete(free);
+          task.awaitStop();
+        });
+    try (Socket client = new Socket()) {
+      client.connect(await(server));
+      Thread handler = await(worker);
+      assertThat(handler.isVirtual()).isFalse();
+      assertThat(client.getInputStream().read()).isEqualTo(-1);
+      handler.join();
+    }
+    assertThat(runtime.scans().count()).isZero();
+    assertThat(await(group).activeCount()).as("the platform threads").isOne();
+
+    container.stop(Duration.ofSeconds(30));
+    await(container.exit());
+    assertThat(await(container.usage()).processes()).isZero();
+    assertThat(runtime.scans().count()).isEqualTo(2);
   }
 }
