@@ -5,6 +5,7 @@ import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ProtocolFamily;
+import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.ServerSocketChannel;
@@ -25,7 +26,7 @@ final class NioTransport implements Transport {
 
   @Override
   public ListenSocket listen(InetSocketAddress address) throws IOException {
-    ServerSocketChannel channel = open(ServerSocketChannel::open, address);
+    ServerSocketChannel channel = open(ServerSocketChannel::open, familyToBind(address));
     try {
       return new NioListenSocket(channel.bind(address, BACKLOG));
     } catch (IOException | RuntimeException e) {
@@ -36,12 +37,12 @@ final class NioTransport implements Transport {
 
   @Override
   public StreamSocket open(InetSocketAddress address) throws IOException {
-    return NioStreamSocket.of(open(SocketChannel::open, address));
+    return NioStreamSocket.of(open(SocketChannel::open, Transport.family(address)));
   }
 
   @Override
   public PacketSocket bindPacket(InetSocketAddress address) throws IOException {
-    DatagramChannel channel = open(DatagramChannel::open, address);
+    DatagramChannel channel = open(DatagramChannel::open, familyToBind(address));
     try {
       return new NioPacketSocket(channel.bind(address));
     } catch (IOException | RuntimeException e) {
@@ -52,7 +53,7 @@ final class NioTransport implements Transport {
 
   @Override
   public PacketSocket connectPacket(InetSocketAddress address) throws IOException {
-    DatagramChannel channel = open(DatagramChannel::open, address);
+    DatagramChannel channel = open(DatagramChannel::open, Transport.family(address));
     try {
       return new NioPacketSocket(channel.connect(address));
     } catch (IOException | RuntimeException e) {
@@ -70,14 +71,25 @@ final class NioTransport implements Transport {
     return true;
   }
 
-  private static <C extends SelectableChannel> C open(Opening<C> opening, InetSocketAddress address)
+  /**
+   * Returns the family of a socket that can be bound to an address. On Linux, the JDK takes each
+   * address 127.x.y.255 for a broadcast address, and refuses to bind an IPv4 socket to it. An IPv6
+   * socket accepts that address.
+   */
+  private static ProtocolFamily familyToBind(InetSocketAddress address) {
+    byte[] bytes = address.getAddress().getAddress();
+    boolean isRefused =
+        address.getAddress().isLoopbackAddress() && bytes[bytes.length - 1] == (byte) 255;
+    return isRefused ? StandardProtocolFamily.INET6 : Transport.family(address);
+  }
+
+  private static <C extends SelectableChannel> C open(Opening<C> opening, ProtocolFamily family)
       throws IOException {
     C channel;
     try {
-      channel = opening.open(Transport.family(address));
+      channel = opening.open(family);
     } catch (UnsupportedOperationException e) {
-      throw new IOException(
-          "this machine does not support the protocol family " + Transport.family(address), e);
+      throw new IOException("this machine does not support the protocol family " + family, e);
     }
     try {
       channel.configureBlocking(false);
