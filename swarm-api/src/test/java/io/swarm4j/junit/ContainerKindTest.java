@@ -160,8 +160,11 @@ class ContainerKindTest {
 
   /** The tests that the methods below run on a compose file of their own. */
   static class Fixture {
-    @SwarmTest(containers = ALWAYS, stack = "target/mistaken/compose.yml")
-    void losesAHelper(Faults faults) {
+    @SwarmTest(
+        containers = ALWAYS,
+        stack = "target/mistaken/compose.yml",
+        properties = "proxy.port=${@proxy}")
+    void losesAHelper() {
       ENGINE.host().docker("kill", ENGINE.host().docker("ps", "-q", "--filter=name=helper.*db"));
     }
 

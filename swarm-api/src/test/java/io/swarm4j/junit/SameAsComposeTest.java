@@ -90,7 +90,7 @@ class SameAsComposeTest {
       | `IPRange`, `Gateway` | both | Without `ip_range`, a network with fixed addresses gets a range that lacks them, so that no other container takes one. Its gateway is the same, but is then stated. |
       | `Dns` | `docker()` | A container that has only internal networks gets no name server of the host, which engines before 26 would ask. |
       | `Image` | tests | The image is named by its id, because a parallel test can move its tag. |
-      | `NetworkMode`, `Domainname`, `MacAddress`, `Dns`, `DnsSearch`, `DnsOptions`, `ExtraHosts`, `Sysctls.net` | tests | The helper has these settings, and the container shares its network. |
+      | `NetworkMode`, `Domainname`, `MacAddress`, `Dns`, `DnsSearch`, `DnsOptions`, `ExtraHosts`, `Sysctls.net` | tests | A container with a helper shares the network of that helper, which has these settings. |
       """;
 
   /** The swarms that run the project, with their names in the table of differences. */

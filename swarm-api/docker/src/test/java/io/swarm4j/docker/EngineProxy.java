@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
@@ -184,6 +186,9 @@ public final class EngineProxy implements AutoCloseable {
             + "\r\n\r\n";
     write(client, head.getBytes(ISO_8859_1));
     write(client, body);
+    client.shutdownOutput();
+    // Closing now would break the request of a client that is still sending its body.
+    Channels.newInputStream(client).transferTo(OutputStream.nullOutputStream());
   }
 
   /**

@@ -137,10 +137,15 @@ final class EngineSession implements AutoCloseable {
     return NamedNetworks.shortened("swarm4j-" + id + "-" + inSwarm.replaceAll("[^\\w.-]", "_"));
   }
 
+  /** Returns a name that the session has not used before. */
+  String uniqueName(String purpose) {
+    return name("helper" + helpers.incrementAndGet() + "-" + purpose);
+  }
+
   /** Returns the command that creates a helper container of this session. */
   CreateContainerCmd helper(String purpose) {
     return HelperContainer.command(engine, helperImage)
-        .withName(name("helper" + helpers.incrementAndGet() + "-" + purpose))
+        .withName(uniqueName(purpose))
         .withLabels(labels());
   }
 

@@ -1,5 +1,6 @@
 package io.swarm4j.docker.internal.pod;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import io.swarm4j.docker.internal.client.EngineConnection;
@@ -17,6 +18,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A network of the engine that the containers of an {@link EngineSession} use.
@@ -26,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * half for such containers. This class is thread-safe.
  */
 final class SessionNetwork implements BareNamespace.SharedNetwork {
+  private static final Logger LOG = LoggerFactory.getLogger(SessionNetwork.class);
+  private static final String BETWEEN_CONTAINERS = "com.docker.network.bridge.enable_icc";
   private static final int ATTEMPTS = 5;
 
   /** The longest prefix of a subnet whose halves are large enough. */
@@ -65,7 +70,7 @@ final class SessionNetwork implements BareNamespace.SharedNetwork {
       boolean reserves) {
     // A parallel swarm can take the free subnet first.
     for (int attempt = 0; reserves && spec.engine() == null && attempt < ATTEMPTS; attempt++) {
-      Subnet subnet = freeSubnet(session, engine, name, spec);
+      Subnet subnet = freeSubnet(session, engine, spec);
       if (subnet == null || subnet.prefix() > MAX_PREFIX) {
         break;
       }
@@ -92,24 +97,27 @@ final class SessionNetwork implements BareNamespace.SharedNetwork {
   }
 
   /**
-   * Returns the IPv4 subnet that the engine would give to a new network, or null if it names none.
-   * Docker accepts the address of a container only in a subnet that the client has named, and
-   * reveals a free subnet only by using it. The temporary network is internal, because that needs
-   * the fewest firewall rules.
+   * Returns the IPv4 subnet that the engine would give to a new network. Docker accepts the address
+   * of a container only in a subnet that the client has named, and reveals a free subnet only by
+   * using it. The temporary network is internal, because that needs the fewest firewall rules.
+   *
+   * @return null if the subnet is unknown, or if the engine's defaults would keep the helper of the
+   *     network from reaching the containers
    */
   private static @Nullable Subnet freeSubnet(
-      EngineSession session, EngineConnection engine, String name, NetworkSpec spec) {
-    String trial =
-        post(
-            engine,
-            NamedNetworks.request(name, spec, session.labels()).put("Internal", true),
-            spec);
+      EngineSession session, EngineConnection engine, NetworkSpec spec) {
+    ObjectNode request = NamedNetworks.request(session.uniqueName("trial"), spec, session.labels());
+    String trial = post(engine, request.put("Internal", true), spec);
     try {
-      String subnet =
-          engine.get("/networks/" + trial, Map.of()).json().at("/IPAM/Config/0/Subnet").asText();
-      return subnet.contains(".") ? Subnet.parse(subnet) : null;
-    } finally {
+      JsonNode found = engine.get("/networks/" + trial, Map.of()).json();
       engine.calls().removeNetworkCmd(trial).exec();
+      String subnet = found.at("/IPAM/Config/0/Subnet").asText();
+      boolean connects =
+          found.path("Options").path(BETWEEN_CONTAINERS).asText("true").equals("true");
+      return connects && subnet.contains(".") ? Subnet.parse(subnet) : null;
+    } catch (RuntimeException failure) {
+      LOG.debug("the temporary network {} stays until the session ends", trial, failure);
+      return null;
     }
   }
 

@@ -1,6 +1,6 @@
 /**
- * Runs the containers of tests. Each slot has a pod, whose helper container carries its ports and
- * network faults. Everything is removed when the test ends.
+ * Runs the containers of tests. Each slot has a pod, which has a helper container if the swarm has
+ * faults. Everything is removed when the test ends.
  */
 @NullMarked
 package io.swarm4j.docker.internal.pod;

@@ -11,6 +11,7 @@ import io.swarm4j.docker.EngineProxy.Fate;
 import io.swarm4j.docker.PullPolicy;
 import io.swarm4j.docker.RegistryCredentials;
 import io.swarm4j.docker.internal.client.EngineConnection;
+import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.container.SessionLock;
 import io.swarm4j.docker.internal.helper.HelperContainer;
@@ -392,7 +393,7 @@ class PodFailuresTest {
             "/kill",
                 new ConcurrentLinkedQueue<>(
                     List.of(Fate.CUT_BEFORE, Fate.CUT_BEFORE, Fate.CUT_BEFORE)));
-    String id = host.docker("ps", "-lq", "--no-trunc");
+    String id = host.docker("ps", "-lq", "--no-trunc", "--filter=label=" + ContainerLabels.TASK);
     proxy.rule(request ->
         fates.keySet().stream()
             .filter(path -> request.contains(id + path))
