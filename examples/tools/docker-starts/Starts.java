@@ -29,12 +29,16 @@ public final class Starts {
         IntStream.range(0, SERVICES)
             .mapToObj(i -> "  s" + i + ": {image: '" + System.getenv("IMAGE") + "', pull_policy: never}\n")
             .collect(Collectors.joining("", "name: starts\nservices:\n", "")));
+    train("swarm.aot", args[0], "WithSwarm", "1");
+    train("peer.aot", args[1], "WithTestcontainers");
     for (int round = 0; round <= ROUNDS; round++) {
       if (round == 1) {
         SAMPLES.clear(); // The first round warms up this JVM and the file cache.
       }
       newJvm("first answer, Swarm4J", args[0], "WithSwarm", "1");
       newJvm("first answer, Testcontainers", args[1], "WithTestcontainers");
+      newJvm("first answer with an AOT cache, Swarm4J", args[0], "-XX:AOTMode=on", "-XX:AOTCache=swarm.aot", "WithSwarm", "1");
+      newJvm("first answer with an AOT cache, Testcontainers", args[1], "-XX:AOTMode=on", "-XX:AOTCache=peer.aot", "WithTestcontainers");
       measure("ten services, Swarm4J", () -> WithSwarm.converge(SERVICES)).close();
       measure("ten services, Compose", () -> compose("up", "--wait"));
       compose("down");
@@ -48,16 +52,28 @@ public final class Starts {
             System.out.printf(Locale.ROOT, "%s: %d ms, %d ms of CPU time%n", name, median(all, 0), median(all, 1)));
   }
 
-  /** Measures the time until a new JVM prints its first line. */
-  private static void newJvm(String name, String classPath, String... program) throws Exception {
+  private static void train(String cache, String classPath, String... program) throws Exception {
+    ProcessBuilder training = java(classPath, program).redirectOutput(ProcessBuilder.Redirect.DISCARD);
+    training.command().add(1, "-XX:AOTCacheOutput=" + cache);
+    succeed(training.start());
+  }
+
+  private static ProcessBuilder java(String classPath, String... words) {
     List<String> command = new ArrayList<>(List.of("java", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn", "-cp", classPath));
-    command.addAll(List.of(program));
+    command.addAll(List.of(words));
+    return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+  }
+
+  /** Measures the time until a new JVM prints that its containers have answered. */
+  private static void newJvm(String name, String classPath, String... words) throws Exception {
     Process jvm =
         measure(
             name,
             () -> {
-              Process started = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-              started.inputReader().readLine();
+              Process started = java(classPath, words).start();
+              if (started.inputReader().lines().noneMatch("answered"::equals)) {
+                throw new IOException("the program for '" + name + "' has failed");
+              }
               return started;
             });
     succeed(jvm);

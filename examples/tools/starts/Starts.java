@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The measurements of the script {@code run}. The arguments are the program of Compose, and the
- * number of rounds that follow the first one. Each round prints a line of samples. Without
- * arguments, the program reads such lines and prints their medians.
+ * The measurements of the script {@code run}. The arguments are the program of Compose, the number
+ * of rounds that follow the first one, and whether the swarm has faults. Each round prints a line
+ * of samples. Without arguments, the program reads such lines and prints their medians.
  */
 public class Starts {
   /** The unit of the counters in {@code /proc/stat}, per second. */
@@ -24,34 +24,37 @@ public class Starts {
     if (args.length == 0) {
       var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
       List<String[]> rounds = input.lines().map(line -> line.split(" ")).toList();
-      report("new", rounds);
-      report("warm", rounds);
+      rounds.stream()
+          .map(round -> round[0])
+          .distinct()
+          .sorted()
+          .forEach(kind -> report(kind, rounds));
       return;
     }
     String compose = args[0];
+    boolean faults = Boolean.parseBoolean(args[2]);
     for (int round = 0; round <= Integer.parseInt(args[1]); round++) {
-      String ofSwarm = startSwarm();
+      String ofSwarm = startSwarm(faults);
       Reading start = Reading.now();
       run(compose, "--progress=quiet", "up", "--wait", "--pull=never");
-      System.out.println((round == 0 ? "new " : "warm ") + ofSwarm + " " + start.elapsed());
+      String kind = (faults ? "with" : "without") + "-faults,-" + (round == 0 ? "new" : "warm");
+      System.out.println(kind + " " + ofSwarm + " " + start.elapsed());
       run(compose, "--progress=quiet", "down", "--volumes", "--timeout=0");
     }
   }
 
-  private static void report(String jvm, List<String[]> all) {
-    List<String[]> rounds = all.stream().filter(round -> round[0].equals(jvm)).toList();
-    if (!rounds.isEmpty()) {
-      System.out.printf(
-          Locale.ROOT,
-          "%s JVM, median of %d: Swarm4J %.2f s (CPU %.2f s), docker compose %.2f s (CPU %.2f s), ratio %.2f%n",
-          jvm,
-          rounds.size(),
-          median(rounds, 1),
-          median(rounds, 2),
-          median(rounds, 3),
-          median(rounds, 4),
-          median(rounds, 1) / median(rounds, 3));
-    }
+  private static void report(String kind, List<String[]> all) {
+    List<String[]> rounds = all.stream().filter(round -> round[0].equals(kind)).toList();
+    System.out.printf(
+        Locale.ROOT,
+        "%s JVM, median of %d: Swarm4J %.2f s (CPU %.2f s), docker compose %.2f s (CPU %.2f s), ratio %.2f%n",
+        kind.replace('-', ' '),
+        rounds.size(),
+        median(rounds, 1),
+        median(rounds, 2),
+        median(rounds, 3),
+        median(rounds, 4),
+        median(rounds, 1) / median(rounds, 3));
   }
 
   private static double median(List<String[]> rounds, int column) {
@@ -61,11 +64,11 @@ public class Starts {
         .toArray()[rounds.size() / 2];
   }
 
-  private static String startSwarm() throws IOException {
+  private static String startSwarm(boolean faults) throws IOException {
     Reading start = Reading.now();
     var options = ComposeOptions.builder("starts").containers(true).environment(System.getenv());
     var stack = ComposeFile.read(Path.of("compose.yml").toAbsolutePath(), options.build());
-    try (Swarm swarm = Swarm.builder().workers(2).containers(stack).faults(true).start()) {
+    try (Swarm swarm = Swarm.builder().workers(2).containers(stack).faults(faults).start()) {
       swarm.stacks().deploy(stack);
       swarm.stacks().awaitConverged("starts", Duration.ofMinutes(2));
       return start.elapsed();

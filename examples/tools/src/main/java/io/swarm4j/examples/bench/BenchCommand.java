@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Runs benchmarks of Swarm4J and compares the results with their targets. Without a name, it"
             + " runs all benchmarks except cluster, docker, failover, footprint, growth, handover,"
-            + " long-queue, loss-drain, member, node, queue, sessions and usage.")
+            + " jvm-update, long-queue, loss-drain, member, new-node, node, queue, sessions and usage.")
 public final class BenchCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(BenchCommand.class);
 
@@ -32,8 +32,8 @@ public final class BenchCommand implements Callable<Integer> {
       description =
           "Benchmarks to run: start, create, scale, place, place-large, heap, logs, commit,"
               + " transact, read, cluster, snapshot, failover, handover, member, sessions, lb,"
-              + " health, dns, api, metrics, scopes, growth, queue, long-queue, usage, kernel, update, move, loss, loss-drain,"
-              + " sim-case, sim-day, sim-large, node, footprint, docker.")
+              + " health, dns, api, metrics, scopes, growth, queue, long-queue, usage, kernel, update, jvm-update, move, loss, loss-drain,"
+              + " sim-case, sim-day, sim-large, node, new-node, footprint, docker.")
   private List<String> names = new ArrayList<>();
 
   @Option(

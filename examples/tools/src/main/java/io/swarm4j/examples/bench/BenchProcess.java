@@ -22,6 +22,9 @@ final class BenchProcess extends ChildJvm {
    */
   private static final String CLASS_PATH = "bench.classpath";
 
+  /** The system property with further flags for the JVM of each process, separated by commas. */
+  private static final String FLAGS = "bench.flags";
+
   private static final long TIMEOUT_SECONDS = 90;
 
   /** Starts a {@link BenchNode} with the given options for its JVM. */
@@ -36,12 +39,18 @@ final class BenchProcess extends ChildJvm {
   BenchProcess(List<String> launcher, Class<?> main, Path folder, String name, List<String> flags) {
     super(
         launcher,
-        Stream.concat(flags.stream(), classPathFlags().stream()).toList(),
+        Stream.of(flags, chosenFlags(), classPathFlags()).flatMap(List::stream).toList(),
         main,
         folder.resolve(name),
         name,
         line -> {});
     restart();
+  }
+
+  /** Returns the flags that the user has added to the JVM of each process. */
+  static List<String> chosenFlags() {
+    String flags = System.getProperty(FLAGS, "");
+    return flags.isEmpty() ? List.of() : List.of(flags.split(",", -1));
   }
 
   private static List<String> classPathFlags() {

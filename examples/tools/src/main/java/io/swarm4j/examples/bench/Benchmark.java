@@ -46,6 +46,7 @@ enum Benchmark {
   SIM_DAY(SimBench::day),
   SIM_LARGE(SimBench::large),
   NODE(NodeBench::run),
+  NEW_NODE(NewNodeBench::run),
   FOOTPRINT(FootprintBench::run),
   DOCKER(DockerBench::run);
 
@@ -72,6 +73,7 @@ enum Benchmark {
         || this == QUEUE
         || this == LONG_QUEUE
         || this == NODE
+        || this == NEW_NODE
         || this == FOOTPRINT
         || this == FAILOVER
         || this == HANDOVER
@@ -90,11 +92,12 @@ enum Benchmark {
         .filter(each -> !each.isInstalled())
         .map(Program::toString)
         .forEach(missing::add);
-    if ((this == KERNEL || this == NODE || this == FOOTPRINT || this == DOCKER)
+    boolean installsNode = this == NODE || this == NEW_NODE || this == FOOTPRINT;
+    if ((installsNode || this == KERNEL || this == DOCKER)
         && !Files.isWritable(Path.of("/proc/sys/kernel/hostname"))) {
       missing.add("Linux and root");
     }
-    if ((this == NODE || this == FOOTPRINT) && NodeBench.archive().isEmpty()) {
+    if (installsNode && NodeBench.archive().isEmpty()) {
       missing.add("the server archive (build it with ./mvnw package)");
     }
     return missing;

@@ -51,6 +51,7 @@ final class ComparedProcess implements AutoCloseable {
                 "-cp",
                 System.getProperty("java.class.path"),
                 program.getName()));
+    command.addAll(1, BenchProcess.chosenFlags());
     command.addAll(List.of(args));
     try {
       Process process =

@@ -1,5 +1,6 @@
 package io.swarm4j.examples.bench;
 
+import io.swarm4j.Services;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.model.ServiceSpec;
@@ -7,13 +8,16 @@ import io.swarm4j.model.UpdatePolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Measures how the CPU time of replacing JVM tasks grows with their number. Each service has two
- * tasks that serve a published port, and all services are updated at once.
+ * Measures how the CPU time of replacing and removing JVM tasks grows with their number. Each
+ * service has two tasks that serve a published port, and all services are updated at once, and then
+ * removed.
  */
 final class JvmUpdateBench {
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -23,16 +27,26 @@ final class JvmUpdateBench {
 
   static List<Measurement> run(Extent extent) {
     // The large swarm comes first, so that the JIT compiler does not inflate the small figure.
-    Measurement many = measure(extent.of(1_000, 20), extent.samples());
-    Measurement few = measure(extent.of(100, 2), extent.samples());
-    double[] ratio = {many.median() / Math.max(1, few.median())};
+    Samples many = measure(extent.of(1_000, 20), extent.samples());
+    Samples few = measure(extent.of(100, 2), extent.samples());
     return List.of(
-        few,
-        many,
-        new Measurement("update: CPU of ten times the JVM tasks", "times", ratio, false, 12, ""));
+        few.update(),
+        many.update(),
+        growth("update", few.update(), many.update(), 11),
+        few.removal(),
+        many.removal(),
+        growth("remove", few.removal(), many.removal(), Measurement.NO_TARGET));
   }
 
-  private static Measurement measure(int services, int samples) {
+  private record Samples(Measurement update, Measurement removal) {}
+
+  private static Measurement growth(String step, Measurement few, Measurement many, double target) {
+    double[] ratio = {many.median() / Math.max(1, few.median())};
+    return new Measurement(
+        step + ": CPU of ten times the JVM tasks", "times", ratio, false, target, "");
+  }
+
+  private static Samples measure(int services, int samples) {
     Semaphore started = new Semaphore(0);
     JvmImage server =
         task -> {
@@ -43,37 +57,47 @@ final class JvmUpdateBench {
     UpdatePolicy atOnce =
         UpdatePolicy.builder().parallelism(0).monitor(Duration.ofMillis(1)).build();
     List<String> names = IntStream.range(0, services).mapToObj(i -> "web" + i).toList();
-    double[] cpu = new double[samples];
-    try (Swarm swarm = Swarm.builder().name("bench").workers(2).image("web", server).start()) {
-      for (String name : names) {
-        swarm
-            .services()
-            .create(
-                ServiceSpec.of(name, "web").withReplicas(2).withPort(0, PORT).withUpdate(atOnce));
-      }
-      await(swarm, names, started);
-      for (int i = 0; i < samples; i++) {
-        long round = i + 1L;
-        long before = UpdateBench.cpu();
-        names.stream()
-            .map(name ->
-                swarm
-                    .services()
-                    .updateAsync(name, spec -> spec.withTask(spec.task().withForceUpdate(round)))
-                    .toCompletableFuture())
-            .toList()
-            .forEach(CompletableFuture::join);
+    double[] update = new double[samples];
+    double[] removal = new double[samples];
+    for (int i = 0; i < samples; i++) {
+      try (Swarm swarm = Swarm.builder().name("bench").workers(2).image("web", server).start()) {
+        Services api = swarm.services();
+        forAll(
+            names,
+            name ->
+                api.createAsync(
+                    ServiceSpec.of(name, "web")
+                        .withReplicas(2)
+                        .withPort(0, PORT)
+                        .withUpdate(atOnce)));
         await(swarm, names, started);
-        cpu[i] = (UpdateBench.cpu() - before) / 1e6;
+
+        long before = UpdateBench.cpu();
+        forAll(
+            names,
+            name -> api.updateAsync(name, spec -> spec.withTask(spec.task().withForceUpdate(1))));
+        await(swarm, names, started);
+        update[i] = (UpdateBench.cpu() - before) / 1e6;
+
+        before = UpdateBench.cpu();
+        forAll(names, api::removeAsync);
+        if (!swarm.await(view -> view.tasks().isEmpty(), LIMIT)) {
+          throw new IllegalStateException("the tasks of the removed services have not ended");
+        }
+        removal[i] = (UpdateBench.cpu() - before) / 1e6;
       }
     }
-    return new Measurement(
-        "update: " + 2 * services + " JVM tasks at once, CPU",
-        "ms",
-        cpu,
-        false,
-        Measurement.NO_TARGET,
-        "");
+    String what = ": " + 2 * services + " JVM tasks at once, CPU";
+    return new Samples(
+        new Measurement("update" + what, "ms", update, false, Measurement.NO_TARGET, ""),
+        new Measurement("remove" + what, "ms", removal, false, Measurement.NO_TARGET, ""));
+  }
+
+  private static void forAll(List<String> names, Function<String, CompletionStage<?>> call) {
+    names.stream()
+        .map(name -> call.apply(name).toCompletableFuture())
+        .toList()
+        .forEach(CompletableFuture::join);
   }
 
   private static void await(Swarm swarm, List<String> services, Semaphore started) {

@@ -68,7 +68,8 @@ final class NodeBench {
     }
   }
 
-  private static String install(Path folder) {
+  /** Unpacks and prepares the server archive, and returns the path of its {@code bin/swarm4j}. */
+  static String install(Path folder) {
     String program = unpack(folder);
     TestBed.execute(List.of(program, "prepare"));
     return program;
@@ -104,7 +105,8 @@ final class NodeBench {
     }
   }
 
-  private static String[] containers(TestBed bed) {
+  /** Returns the settings of a node that founds a swarm with containers on the first host. */
+  static String[] containers(TestBed bed) {
     return new String[] {
       "docker-host = " + bed.engine(0), "data-plane = kernel", "advertise = " + bed.address(0), INIT
     };
