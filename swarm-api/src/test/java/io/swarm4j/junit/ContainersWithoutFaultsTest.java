@@ -274,8 +274,9 @@ class ContainersWithoutFaultsTest {
       swarm.stacks().deploy(stack(name, "services: {notification-dispatch: *server}"));
       swarm.stacks().awaitConverged(name, LIMIT);
 
-      assertThat(shell(swarm, name + "_notification-dispatch.1", "nslookup $(hostname -i)"))
-          .contains("name =");
+      String lookUp =
+          "python3 -c \"import socket; print(socket.getnameinfo(('$(hostname -i)', 0), 0)[0])\"";
+      assertThat(shell(swarm, name + "_notification-dispatch.1", lookUp)).startsWith(name);
     }
   }
 

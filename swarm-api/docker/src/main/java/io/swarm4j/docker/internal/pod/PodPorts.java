@@ -54,7 +54,13 @@ final class PodPorts implements AutoCloseable {
 
   private synchronized void pollLater() {
     if (!closed) {
-      tools.loop().schedule(pauses.next(), () -> tools.work().execute(this::poll));
+      tools.loop().schedule(pauses.next(), this::beginPoll);
+    }
+  }
+
+  private synchronized void beginPoll() {
+    if (!closed) { // The swarm may have closed its workers since.
+      tools.work().execute(this::poll);
     }
   }
 
