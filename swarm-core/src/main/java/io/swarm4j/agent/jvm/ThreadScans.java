@@ -2,7 +2,7 @@ package io.swarm4j.agent.jvm;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +31,7 @@ final class ThreadScans {
 
   /** The groups of one scan, with the threads that the scan has found in each. */
   private static final class Batch {
-    private final Map<ThreadGroup, List<Thread>> found = new IdentityHashMap<>();
+    private final Map<ThreadGroup, List<Thread>> found = new HashMap<>();
     private final CompletableFuture<Batch> scanned = new CompletableFuture<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
