@@ -1,6 +1,7 @@
 package io.swarm4j.docker.internal.pod;
 
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.docker.internal.helper.BareNamespace;
 import io.swarm4j.docker.internal.helper.HelperContainer;
 import io.swarm4j.docker.internal.helper.NamespaceAccess;
 import io.swarm4j.docker.internal.helper.PortBridge;
