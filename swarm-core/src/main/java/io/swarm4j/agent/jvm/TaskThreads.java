@@ -4,7 +4,6 @@ import io.swarm4j.agent.Container.Usage;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.time.Time;
-import io.swarm4j.time.internal.RealThread;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
@@ -35,6 +34,7 @@ final class TaskThreads {
   /** The group is no subclass, which would keep the application's class loader in memory. */
   private final ThreadGroup group = new ThreadGroup("swarm-task");
 
+  private final Time time;
   private final String name;
   private final ThreadFactory factory;
   private final ThreadScans scans;
@@ -68,6 +68,7 @@ final class TaskThreads {
       boolean fenced,
       BiConsumer<List<Thread>, List<Thread>> remaining) {
 
+    this.time = time;
     this.name = name;
     this.scans = scans;
     this.factory = time.newThreads(name, group);
@@ -103,7 +104,7 @@ final class TaskThreads {
    * the threads that it would start are outside the task's group, and it has no CPU time.
    */
   Thread spawnVirtual(String purpose, Runnable work) {
-    return start(RealThread.virtualThreads(name + "-" + purpose), work);
+    return start(time.newVirtualThreads(name + "-" + purpose), work);
   }
 
   private synchronized Thread start(ThreadFactory kind, Runnable work) {

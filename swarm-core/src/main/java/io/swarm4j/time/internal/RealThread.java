@@ -1,7 +1,6 @@
 package io.swarm4j.time.internal;
 
 import io.swarm4j.time.Time;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -34,11 +33,6 @@ public final class RealThread extends Thread {
   /** Consumes and returns the next thread id of the JVM, without starting a thread. */
   public static long drawId() {
     return new Thread(null, null, "unstarted", 0, false).threadId();
-  }
-
-  /** Returns a factory of virtual threads that all have the given name. */
-  public static ThreadFactory virtualThreads(String name) {
-    return Thread.ofVirtual().name(name).factory();
   }
 
   /** Blocks the calling thread until a moment of real time. An interrupt is kept for later. */
