@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 @Internal
 public final class Actor {
   private static final int MAX_LENGTH = 128;
-  private static final ThreadLocal<String> CURRENT = ThreadLocal.withInitial(() -> "");
+  private static final ScopedValue<String> CURRENT = ScopedValue.newInstance();
 
   private Actor() {}
 
@@ -22,7 +22,7 @@ public final class Actor {
    * acting for itself.
    */
   public static String current() {
-    return CURRENT.get();
+    return CURRENT.orElse("");
   }
 
   /**
@@ -41,16 +41,6 @@ public final class Actor {
             name,
             "at most " + MAX_LENGTH + " characters without line breaks")
         .orThrow();
-    String before = CURRENT.get();
-    CURRENT.set(name);
-    try {
-      return work.get();
-    } finally {
-      if (before.isEmpty()) {
-        CURRENT.remove();
-      } else {
-        CURRENT.set(before);
-      }
-    }
+    return ScopedValue.where(CURRENT, name).call(work::get);
   }
 }

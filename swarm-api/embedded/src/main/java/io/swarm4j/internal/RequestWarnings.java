@@ -4,7 +4,6 @@ import io.swarm4j.model.internal.Printable;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -12,7 +11,7 @@ import org.slf4j.Logger;
  * after admission hooks have reviewed it. An instance belongs to one request, and is thread-safe.
  */
 public final class RequestWarnings {
-  private static final ThreadLocal<@Nullable RequestWarnings> CURRENT = new ThreadLocal<>();
+  private static final ScopedValue<RequestWarnings> CURRENT = ScopedValue.newInstance();
 
   private final Set<String> logged = ConcurrentHashMap.newKeySet(0);
 
@@ -20,19 +19,12 @@ public final class RequestWarnings {
 
   /** Runs one attempt of the request on the current thread. */
   <T> T during(Supplier<T> attempt) {
-    RequestWarnings outer = CURRENT.get();
-    CURRENT.set(this);
-    try {
-      return attempt.get();
-    } finally {
-      CURRENT.set(outer);
-    }
+    return ScopedValue.where(CURRENT, this).call(attempt::get);
   }
 
   /** Logs a warning, unless the request that runs on this thread has already logged it. */
   public static void log(Logger log, String warning) {
-    RequestWarnings current = CURRENT.get();
-    if (current == null || current.logged.add(warning)) {
+    if (!CURRENT.isBound() || CURRENT.get().logged.add(warning)) {
       log.warn("{}", Printable.line(warning));
     }
   }

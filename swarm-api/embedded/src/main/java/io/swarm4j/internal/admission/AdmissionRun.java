@@ -39,10 +39,10 @@ import org.jspecify.annotations.Nullable;
  * has the change reviewed and runs the request again.
  *
  * <p>An instance is confined to the thread that runs the request, and is available to the request
- * through a thread-local variable.
+ * through a scoped value.
  */
 public final class AdmissionRun {
-  private static final ThreadLocal<AdmissionRun> CURRENT = new ThreadLocal<>();
+  private static final ScopedValue<AdmissionRun> CURRENT = ScopedValue.newInstance();
 
   private final String caller;
   private final boolean reviewsRecords;
@@ -92,10 +92,10 @@ public final class AdmissionRun {
    * anyway, so a request needs to call this method only if its own logic depends on the final spec.
    */
   static ServiceSpec admitted(State state, @Nullable Service present, ServiceSpec wanted) {
-    AdmissionRun review = CURRENT.get();
-    if (review == null) {
+    if (!CURRENT.isBound()) {
       return wanted;
     }
+    AdmissionRun review = CURRENT.get();
     Object before = present == null ? null : present.spec();
     Proposal verdict =
         review.verdicts.apply(
@@ -119,7 +119,7 @@ public final class AdmissionRun {
    * the admission hooks would rewrite {@code wanted} to the spec that the object already has.
    */
   public static boolean wouldBecome(Object wanted, StoreObject present) {
-    AdmissionRun review = CURRENT.get();
+    AdmissionRun review = CURRENT.isBound() ? CURRENT.get() : null;
     Proposal stored =
         Proposal.of(review == null ? "" : review.caller, new Change(null, present)).get(0);
     Proposal asked = stored.with(wanted);
@@ -146,13 +146,7 @@ public final class AdmissionRun {
    */
   <T> T run(StoreTransaction tx, Supplier<T> request, BiConsumer<State, Change> recheck) {
     int start = tx.size();
-    T result;
-    CURRENT.set(this);
-    try {
-      result = request.get();
-    } finally {
-      CURRENT.remove();
-    }
+    T result = ScopedValue.where(CURRENT, this).call(request::get);
     List<Change> changed = new ArrayList<>();
     for (Change change : changesSince(tx, start)) {
       if (change.latest() instanceof StoredRecord

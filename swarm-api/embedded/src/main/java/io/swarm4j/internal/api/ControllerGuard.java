@@ -2,6 +2,7 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.time.Loop;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,19 +16,16 @@ import org.jspecify.annotations.Nullable;
  * @param depth the number of controller calls that are below this call on the thread's stack
  */
 public record ControllerGuard(String kind, @Nullable Loop virtual, int depth) {
-  private static final ThreadLocal<@Nullable ControllerGuard> CURRENT = new ThreadLocal<>();
+  private static final ScopedValue<ControllerGuard> CURRENT = ScopedValue.newInstance();
 
   /** Returns the depth of a controller call that begins now on the current thread. */
   public static int nextDepth() {
-    ControllerGuard outer = CURRENT.get();
-    return outer == null ? 0 : outer.depth + 1;
+    return CURRENT.isBound() ? CURRENT.get().depth + 1 : 0;
   }
 
-  /** Marks the current thread, and returns the action that restores its previous mark. */
-  public Runnable enter() {
-    ControllerGuard outer = CURRENT.get();
-    CURRENT.set(this);
-    return () -> CURRENT.set(outer);
+  /** Runs the controller on the current thread, which is marked until the call ends. */
+  public <T> T during(Callable<T> controller) throws Exception {
+    return ScopedValue.where(CURRENT, this).call(controller::call);
   }
 
   /**
@@ -36,7 +34,7 @@ public record ControllerGuard(String kind, @Nullable Loop virtual, int depth) {
    * @throws ConflictException if the caller is a controller
    */
   public static void refuseWrite() {
-    ControllerGuard call = CURRENT.get();
+    ControllerGuard call = CURRENT.isBound() ? CURRENT.get() : null;
     if (call != null && (call.virtual == null || call.virtual.isCurrent())) {
       throw new ConflictException(
           "the controller of kind "

@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
  * stored, and blocking calls are rejected.
  */
 public final class UpdateCall {
-  private static final ThreadLocal<UpdateCall> CURRENT = new ThreadLocal<>();
+  private static final ScopedValue<UpdateCall> CURRENT = ScopedValue.newInstance();
 
   private final List<CompletableFuture<Boolean>> deferred = new CopyOnWriteArrayList<>();
 
@@ -28,12 +28,7 @@ public final class UpdateCall {
    * swarm are not sent until the update has been stored.
    */
   <S> S apply(UnaryOperator<S> function, S present) {
-    CURRENT.set(this);
-    try {
-      return function.apply(present);
-    } finally {
-      CURRENT.remove();
-    }
+    return ScopedValue.where(CURRENT, this).call(() -> function.apply(present));
   }
 
   /**
@@ -41,12 +36,7 @@ public final class UpdateCall {
    * makes.
    */
   public void run(Runnable function) {
-    apply(
-        same -> {
-          function.run();
-          return same;
-        },
-        this);
+    ScopedValue.where(CURRENT, this).run(function);
   }
 
   /**
@@ -64,7 +54,7 @@ public final class UpdateCall {
    * Returns whether the current thread is running a user's update function or transaction function.
    */
   public static boolean isRunning() {
-    return CURRENT.get() != null;
+    return CURRENT.isBound();
   }
 
   /**
@@ -74,12 +64,11 @@ public final class UpdateCall {
    */
   public static <T> CompletionStage<T> send(Supplier<CompletionStage<T>> request) {
     ControllerGuard.refuseWrite();
-    UpdateCall call = CURRENT.get();
-    if (call == null) {
+    if (!isRunning()) {
       return request.get();
     }
     CompletableFuture<Boolean> gate = new Guarded<>();
-    call.deferred.add(gate);
+    CURRENT.get().deferred.add(gate);
     return gate.thenCompose(stored -> {
       if (!stored) {
         throw new ConflictException(
@@ -111,9 +100,8 @@ public final class UpdateCall {
    * @throws ConflictException if the current thread is running an update function
    */
   public static void refuseBlocking() {
-    UpdateCall call = CURRENT.get();
-    if (call != null) {
-      call.end(false);
+    if (isRunning()) {
+      CURRENT.get().end(false);
       throw new ConflictException(
           "a blocking call is not allowed within an update function or a transaction, which may be called more than"
               + " once; make the call before or after the update");

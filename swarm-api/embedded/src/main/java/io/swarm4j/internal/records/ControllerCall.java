@@ -109,12 +109,13 @@ public final class ControllerCall {
     if (!enter()) {
       return null;
     }
-    Runnable unmark = new ControllerGuard(kind, virtual, depth).enter();
     try {
-      controller.reconcile(name, new TransactionApi(user, draft, user.scope(), true));
-      return draft;
+      return new ControllerGuard(kind, virtual, depth)
+          .during(() -> {
+            controller.reconcile(name, new TransactionApi(user, draft, user.scope(), true));
+            return draft;
+          });
     } finally {
-      unmark.run();
       draft.end();
       leave();
     }
