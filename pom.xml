@@ -61,7 +61,6 @@
     <asm.version>9.11.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <byte-buddy.version>1.18.18</byte-buddy.version>
     <!-- TlsProviderTest uses Conscrypt 2.5 on purpose, because the JDK's TLS may not load beside that version. -->
     <conscrypt.version>2.5.2</conscrypt.version>
     <db-scheduler.version>16.12.0</db-scheduler.version>
@@ -298,11 +297,6 @@
       </dependency>
 
       <!-- run time -->
-      <dependency>
-        <groupId>net.bytebuddy</groupId>
-        <artifactId>byte-buddy</artifactId>
-        <version>${byte-buddy.version}</version>
-      </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>

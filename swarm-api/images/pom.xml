@@ -26,13 +26,6 @@
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-programs</artifactId>
-      <exclusions>
-        <!-- Byte Buddy is shaded into swarm-programs, but a reactor build would still add the original jar. -->
-        <exclusion>
-          <groupId>net.bytebuddy</groupId>
-          <artifactId>byte-buddy</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -17,8 +17,8 @@
   <description>Runs unchanged programs as tasks, and gives Java programs the network of a container.</description>
 
   <properties>
-    <!-- The agent runs inside a program's JVM, and Program.withJavaHome accepts a JDK from version 17 on. -->
-    <maven.compiler.release>17</maven.compiler.release>
+    <!-- The tests can run their programs on JDK 17, if the system property swarm4j.test.java names its folder. -->
+    <maven.compiler.testRelease>17</maven.compiler.testRelease>
     <module.name>io.swarm4j.programs</module.name>
   </properties>
 
@@ -30,10 +30,6 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>net.bytebuddy</groupId>
-      <artifactId>byte-buddy</artifactId>
     </dependency>
 
     <dependency>
@@ -47,37 +43,29 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Shades and relocates Byte Buddy, so that a program on the same class path can use its own version. -->
-        <artifactId>maven-shade-plugin</artifactId>
+        <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
-            <phase>package</phase>
+            <!-- The agent runs inside a program's JVM, and Program.withJavaHome accepts a JDK from version 17 on. -->
+            <id>compile-agent</id>
+            <phase>process-resources</phase>
             <goals>
-              <goal>shade</goal>
+              <goal>compile</goal>
             </goals>
             <configuration>
-              <dependencyReducedPomLocation>${project.build.directory}/dependency-reduced-pom.xml</dependencyReducedPomLocation>
-              <artifactSet>
-                <includes>
-                  <include>net.bytebuddy:byte-buddy</include>
-                </includes>
-              </artifactSet>
-              <relocations>
-                <relocation>
-                  <pattern>net.bytebuddy</pattern>
-                  <shadedPattern>io.swarm4j.programs.shaded.net.bytebuddy</shadedPattern>
-                </relocation>
-              </relocations>
-              <filters>
-                <filter>
-                  <artifact>net.bytebuddy:byte-buddy</artifact>
-                  <excludes>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/maven/**</exclude>
-                    <exclude>META-INF/versions/**</exclude>
-                  </excludes>
-                </filter>
-              </filters>
+              <release>17</release>
+              <includes>
+                <include>**/agent/*.java</include>
+              </includes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <excludes>
+                <exclude>**/agent/*.java</exclude>
+              </excludes>
+              <implicit>none</implicit>
             </configuration>
           </execution>
         </executions>

@@ -72,12 +72,9 @@ class ArchitectureTest {
             .because("a node shares gRPC and Netty with the log, and nothing else of Ratis"),
         Rules.packagesDoNotUse(Modules.API, new String[] {"io.grpc.."}),
         Rules.onlyMayUse(packages("compose"), "org.snakeyaml.."),
-        Rules.onlyMayUse(packages("programs"), "net.bytebuddy.."),
         Rules.packagesDoNotUse(
             new String[] {Modules.JAVA_AGENT},
-            all(
-                Modules.CORE,
-                new String[] {"net.bytebuddy..", "org.slf4j..", "io.swarm4j.programs.internal"})),
+            all(Modules.CORE, new String[] {"org.slf4j..", "io.swarm4j.programs.internal"})),
         Rules.onlyMayUse(packages("spring", "junit"), "org.springframework.."),
         // Spring itself depends on the Observation API, but not on Micrometer's meters.
         Rules.onlyMayUse(packages("micrometer", "server", "spring"), "io.micrometer.."),

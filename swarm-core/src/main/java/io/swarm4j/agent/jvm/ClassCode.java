@@ -1,43 +1,26 @@
 package io.swarm4j.agent.jvm;
 
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.LoadInstruction;
+import java.lang.classfile.instruction.StoreInstruction;
+import java.lang.classfile.instruction.TypeCheckInstruction;
+import java.lang.reflect.AccessFlag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.LoggerFactory;
 
-/**
- * The instructions of the methods of one class, as far as {@link ExecutorTrace} needs them. The
- * format is that of chapters 4 and 6 of the JVM specification.
- */
+/** The instructions of the methods of one class, as far as {@link ExecutorTrace} needs them. */
 final class ClassCode {
-  /** The length of each instruction by opcode, or 0 if the length varies. */
-  private static final String LENGTHS =
-      "1111111111111111"
-          + "2323322222111111"
-          + "1111111111111111"
-          + "1111112222211111"
-          + "1111111111111111"
-          + "1111111111111111"
-          + "1111111111111111"
-          + "1111111111111111"
-          + "1111311111111111"
-          + "1111111113333333"
-          + "3333333332001111"
-          + "1133333335532311"
-          + "3311043355";
-
-  private static final int IINC = 132;
-  private static final int TABLESWITCH = 170;
-  private static final int LOOKUPSWITCH = 171;
-  private static final int WIDE = 196;
-  private static final int ACC_STATIC = 8;
-
   enum Kind {
     LOAD,
     STORE,
@@ -65,16 +48,16 @@ final class ClassCode {
   record Body(boolean isStatic, List<Instruction> instructions) {}
 
   private final Map<String, Body> methods = new HashMap<>();
-  private String[] texts = {};
-
-  /** The one or two indexes to which each entry of the constant pool refers. */
-  private int[] links = {};
 
   /** Reads a class through the loader of {@code user}. An unreadable class has no methods. */
   ClassCode(Class<?> user, String internalName) {
     try (InputStream file = user.getResourceAsStream("/" + internalName + ".class")) {
       if (file != null) {
-        read(new DataInputStream(new ByteArrayInputStream(file.readAllBytes())));
+        for (MethodModel method : ClassFile.of().parse(file.readAllBytes()).methods()) {
+          String signature = method.methodName().stringValue() + method.methodType().stringValue();
+          boolean isStatic = method.flags().has(AccessFlag.STATIC);
+          method.code().ifPresent(code -> methods.put(signature, new Body(isStatic, decode(code))));
+        }
       }
     } catch (IOException | RuntimeException unreadable) {
       LoggerFactory.getLogger(ClassCode.class).debug("cannot read {}", internalName, unreadable);
@@ -86,76 +69,32 @@ final class ClassCode {
     return methods.getOrDefault(name + descriptor, new Body(true, List.of()));
   }
 
-  private void read(DataInputStream in) throws IOException {
-    in.skipNBytes(8); // The magic number and the version.
-    readConstants(in);
-    in.skipNBytes(6); // The flags, the class and its superclass.
-    in.skipNBytes(2L * in.readUnsignedShort()); // The interfaces.
-    readMembers(in); // The fields.
-    readMembers(in);
-  }
-
-  private void readConstants(DataInputStream in) throws IOException {
-    texts = new String[in.readUnsignedShort()];
-    links = new int[texts.length];
-    for (int i = 1; i < texts.length; i++) {
-      int tag = in.readUnsignedByte();
-      switch (tag) {
-        case 1 -> texts[i] = in.readUTF();
-        case 7, 8, 16, 19, 20 -> links[i] = in.readUnsignedShort();
-        case 3, 4, 9, 10, 11, 12, 17, 18 -> links[i] = in.readInt();
-        case 15 -> in.skipNBytes(3);
-        case 5, 6 -> {
-          in.skipNBytes(8);
-          i++; // A long or a double takes two entries.
-        }
-        default -> throw new IOException("the constant pool has the unknown tag " + tag);
+  private static List<Instruction> decode(CodeModel code) {
+    List<Instruction> instructions = new ArrayList<>();
+    int offset = 0;
+    for (CodeElement element : code) {
+      if (element instanceof java.lang.classfile.Instruction instruction) {
+        instructions.add(decode(instruction, offset));
+        offset += instruction.sizeInBytes();
       }
     }
+    return instructions;
   }
 
-  private void readMembers(DataInputStream in) throws IOException {
-    for (int members = in.readUnsignedShort(); members > 0; members--) {
-      boolean isStatic = (in.readUnsignedShort() & ACC_STATIC) != 0;
-      String signature = texts[in.readUnsignedShort()] + texts[in.readUnsignedShort()];
-      for (int attributes = in.readUnsignedShort(); attributes > 0; attributes--) {
-        String name = texts[in.readUnsignedShort()];
-        ByteBuffer content = ByteBuffer.wrap(in.readNBytes(in.readInt()));
-        if (name.equals("Code")) {
-          ByteBuffer code = content.slice(8, content.getInt(4));
-          List<Instruction> instructions = new ArrayList<>();
-          for (int at = 0; at < code.limit(); at = next(code, at)) {
-            instructions.add(decode(code, at));
-          }
-          methods.put(signature, new Body(isStatic, instructions));
-        }
-      }
-    }
-  }
-
-  private static int next(ByteBuffer code, int at) {
-    int opcode = code.get(at) & 0xff;
-    int table = (at + 4) & ~3;
-    return switch (opcode) {
-      case TABLESWITCH -> table + 16 + 4 * (code.getInt(table + 8) - code.getInt(table + 4));
-      case LOOKUPSWITCH -> table + 8 + 8 * code.getInt(table + 4);
-      case WIDE -> at + ((code.get(at + 1) & 0xff) == IINC ? 6 : 4);
-      default -> at + LENGTHS.charAt(opcode) - '0';
-    };
-  }
-
-  private Instruction decode(ByteBuffer code, int at) {
-    int opcode = code.get(at) & 0xff;
-    return switch (opcode) {
-      case 25 -> local(at, Kind.LOAD, code.get(at + 1) & 0xff);
-      case 42, 43, 44, 45 -> local(at, Kind.LOAD, opcode - 42);
-      case 58 -> local(at, Kind.STORE, code.get(at + 1) & 0xff);
-      case 75, 76, 77, 78 -> local(at, Kind.STORE, opcode - 75);
-      case 178, 180 -> member(at, Kind.READ_FIELD, code.getChar(at + 1));
-      case 179, 181 -> member(at, Kind.WRITE_FIELD, code.getChar(at + 1));
-      case 182, 183, 184, 185 -> member(at, Kind.CALL, code.getChar(at + 1));
-      case 192 -> new Instruction(at, Kind.CAST, texts[links[code.getChar(at + 1)]], "", "");
-      case 153, 154, 198, 199 -> new Instruction(at, Kind.TEST, "", "", "");
+  private static Instruction decode(java.lang.classfile.Instruction code, int at) {
+    return switch (code.opcode()) {
+      case ALOAD, ALOAD_0, ALOAD_1, ALOAD_2, ALOAD_3, ALOAD_W ->
+          local(at, Kind.LOAD, ((LoadInstruction) code).slot());
+      case ASTORE, ASTORE_0, ASTORE_1, ASTORE_2, ASTORE_3, ASTORE_W ->
+          local(at, Kind.STORE, ((StoreInstruction) code).slot());
+      case GETSTATIC, GETFIELD -> member(at, Kind.READ_FIELD, ((FieldInstruction) code).field());
+      case PUTSTATIC, PUTFIELD -> member(at, Kind.WRITE_FIELD, ((FieldInstruction) code).field());
+      case INVOKEVIRTUAL, INVOKESPECIAL, INVOKESTATIC, INVOKEINTERFACE ->
+          member(at, Kind.CALL, ((InvokeInstruction) code).method());
+      case CHECKCAST ->
+          new Instruction(
+              at, Kind.CAST, ((TypeCheckInstruction) code).type().asInternalName(), "", "");
+      case IFEQ, IFNE, IFNULL, IFNONNULL -> new Instruction(at, Kind.TEST, "", "", "");
       default -> new Instruction(at, Kind.OTHER, "", "", "");
     };
   }
@@ -164,9 +103,12 @@ final class ClassCode {
     return new Instruction(at, kind, "", Integer.toString(number), "");
   }
 
-  private Instruction member(int at, Kind kind, int index) {
-    String owner = texts[links[links[index] >>> 16]];
-    int nameAndType = links[links[index] & 0xffff];
-    return new Instruction(at, kind, owner, texts[nameAndType >>> 16], texts[nameAndType & 0xffff]);
+  private static Instruction member(int at, Kind kind, MemberRefEntry member) {
+    return new Instruction(
+        at,
+        kind,
+        member.owner().asInternalName(),
+        member.name().stringValue(),
+        member.type().stringValue());
   }
 }

@@ -18,7 +18,6 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
-import net.bytebuddy.dynamic.ClassFileLocator;
 
 /**
  * Builds the jar of the Java agent for a given JDK, and caches it for the lifetime of this JVM. The
@@ -90,26 +89,13 @@ final class AgentJars {
     if (!Files.isDirectory(image.getPath("/modules/java.instrument"))) {
       throw new IOException("the agent needs the module java.instrument");
     }
-    ClassFileLocator classes = new BaseModule(image.getPath("/modules/java.base"));
-    byte[] object = classes.locate(Object.class.getName()).resolve();
+    Path classes = image.getPath("/modules/java.base");
+    byte[] object = Files.readAllBytes(classes.resolve("java/lang/Object.class"));
     int version = ByteBuffer.wrap(object).getShort(MAJOR_VERSION) - ProgramTask.CLASS_FILE_OFFSET;
     if (version < OLDEST) {
       throw new IOException("the agent needs Java " + OLDEST + " or later, not " + version);
     }
     return CallSites.instrument(classes);
-  }
-
-  private record BaseModule(Path root) implements ClassFileLocator {
-    @Override
-    public Resolution locate(String name) throws IOException {
-      Path file = root.resolve(name.replace('.', '/') + ".class");
-      return Files.exists(file)
-          ? new Resolution.Explicit(Files.readAllBytes(file))
-          : new Resolution.Illegal(name);
-    }
-
-    @Override
-    public void close() {}
   }
 
   private static byte[] pack(Map<String, byte[]> ofJdk) throws IOException {

@@ -1,101 +1,112 @@
 package io.swarm4j.programs.internal;
 
-import static net.bytebuddy.matcher.ElementMatchers.isStatic;
-import static net.bytebuddy.matcher.ElementMatchers.nameMatches;
-import static net.bytebuddy.matcher.ElementMatchers.named;
+import static java.lang.classfile.ClassFile.ACC_PUBLIC;
+import static java.lang.constant.ConstantDescs.CD_Object;
+import static java.lang.constant.ConstantDescs.CD_String;
+import static java.lang.constant.ConstantDescs.INIT_NAME;
+import static java.lang.constant.ConstantDescs.MTD_void;
 
 import io.swarm4j.programs.internal.agent.Datagrams;
 import io.swarm4j.programs.internal.agent.Names;
 import io.swarm4j.programs.internal.agent.Premain;
 import io.swarm4j.programs.internal.agent.Sockets;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.classfile.ClassBuilder;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassFile.ClassHierarchyResolverOption;
+import java.lang.classfile.ClassHierarchyResolver;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.MethodTypeDesc;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Method;
+import java.net.spi.InetAddressResolver;
+import java.net.spi.InetAddressResolver.LookupPolicy;
+import java.net.spi.InetAddressResolverProvider;
+import java.net.spi.InetAddressResolverProvider.Configuration;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import net.bytebuddy.ByteBuddy;
-import net.bytebuddy.ClassFileVersion;
-import net.bytebuddy.asm.MemberSubstitution;
-import net.bytebuddy.description.method.MethodDescription;
-import net.bytebuddy.description.type.TypeDescription;
-import net.bytebuddy.dynamic.ClassFileLocator;
-import net.bytebuddy.dynamic.DynamicType;
-import net.bytebuddy.dynamic.scaffold.MethodGraph;
-import net.bytebuddy.dynamic.scaffold.TypeValidation;
-import net.bytebuddy.implementation.FixedValue;
-import net.bytebuddy.implementation.Implementation;
-import net.bytebuddy.implementation.MethodCall;
-import net.bytebuddy.pool.TypePool;
+import java.util.stream.Stream;
 
 /**
  * Instruments the JDK's networking classes for the Java agent, by redirecting a few internal calls
  * to the agent's methods. This class lists all such changes.
  *
- * <p>Byte Buddy runs in this JVM, on the class files of the program's JDK, so the program's JVM
- * neither loads Byte Buddy nor waits for it.
+ * <p>It runs in this JVM, on the class files of the program's JDK, so the program's JVM needs no
+ * library for class files and does not wait for one.
  */
 final class CallSites {
   /** The offset of the minor and major version in a class file. */
   private static final int VERSION = 4;
 
-  private static final String RESOLVER_PROVIDER = "java.net.spi.InetAddressResolverProvider";
-  private static final String RESOLVER = "java.net.spi.InetAddressResolver";
-
-  private final ClassFileLocator original;
-  private final ClassFileLocator classes;
-  private final TypePool types;
-  private final ByteBuddy byteBuddy =
-      new ByteBuddy(ClassFileVersion.JAVA_V17)
-          .with(TypeValidation.DISABLED)
-          .with(Implementation.Context.Disabled.Factory.INSTANCE);
+  private final Path baseModule;
+  private final ClassFile classFiles =
+      ClassFile.of(
+          ClassHierarchyResolverOption.of(
+              ClassHierarchyResolver.ofResourceParsing(this::open).cached()));
   private final Map<String, byte[]> entries = new LinkedHashMap<>();
 
+  /** A public static method of one of the agent's classes. */
+  private record Hook(ClassDesc owner, String name, MethodTypeDesc type) {
+    static Hook of(Class<?> agent, String name) {
+      Method method =
+          Stream.of(agent.getMethods())
+              .filter(each -> each.getName().equals(name))
+              .findAny()
+              .orElseThrow();
+      MethodType type = MethodType.methodType(method.getReturnType(), method.getParameterTypes());
+      return new Hook(describe(agent), name, type.describeConstable().orElseThrow());
+    }
+
+    CodeBuilder callFrom(CodeBuilder code) {
+      return code.invokestatic(owner, name, type);
+    }
+  }
+
   /**
-   * Describes one redirection: calls of the method {@code called} go to the static method {@code
-   * hook} of the class {@code agent}.
+   * Describes one redirection: calls of the method {@code called} go to the hook, which has the
+   * same parameters. The receiver of an instance method becomes a first parameter of type Object.
    *
    * @param callers a regular expression for the names of the methods in which the calls are
    *     replaced
    */
-  private record Call(String callers, String called, Class<?> agent, String hook) {}
-
-  /**
-   * Presents class files as if they had the version of Java 17. Byte Buddy rejects versions that it
-   * does not know, although the format is the same.
-   */
-  private record AsJava17(ClassFileLocator classes) implements ClassFileLocator {
-    @Override
-    public Resolution locate(String name) throws IOException {
-      Resolution found = classes.locate(name);
-      if (!found.isResolved()) {
-        return found;
-      }
-      ByteBuffer bytes = ByteBuffer.allocate(found.resolve().length).put(found.resolve());
-      return new Resolution.Explicit(
-          bytes.putInt(VERSION, ClassFileVersion.JAVA_V17.getMajorVersion()).array());
+  private record Call(String callers, String called, Hook hook) {
+    Call(String callers, String called, Class<?> agent, String hook) {
+      this(callers, called, Hook.of(agent, hook));
     }
 
-    @Override
-    public void close() {}
+    boolean matches(InvokeInstruction call) {
+      MethodTypeDesc type = call.typeSymbol();
+      boolean isStatic = call.opcode() == Opcode.INVOKESTATIC;
+      return call.name().equalsString(called)
+          && hook.type().equals(isStatic ? type : type.insertParameterTypes(0, CD_Object));
+    }
   }
 
-  private CallSites(ClassFileLocator classes) {
-    this.original = classes;
-    this.classes = new AsJava17(classes);
-    this.types = TypePool.Default.WithLazyResolution.of(this.classes);
+  private CallSites(Path baseModule) {
+    this.baseModule = baseModule;
   }
 
   /**
    * Instruments a JDK's classes, and returns the JDK-specific entries of the agent's jar, keyed by
    * entry name.
    *
-   * @param classes the class files of the JDK's {@code java.base} module
+   * @param baseModule the folder with the class files of the JDK's {@code java.base} module
    * @throws IllegalStateException if the JDK lacks one of the calls that must be replaced
    */
-  static Map<String, byte[]> instrument(ClassFileLocator classes) throws IOException {
-    CallSites jdk = new CallSites(classes);
+  static Map<String, byte[]> instrument(Path baseModule) throws IOException {
+    CallSites jdk = new CallSites(baseModule);
     jdk.sockets();
     jdk.names();
     return jdk.entries;
@@ -124,15 +135,14 @@ final class CallSites {
       replace(
           Premain.MAPPED,
           "sun.nio.ch." + server,
-          List.of(
-              new Call(".*[aA]ccept|onEvent", "sun.nio.ch.Net.accept", Sockets.class, "accept")));
+          List.of(new Call(".*[aA]ccept|onEvent", "accept", Sockets.class, "accept")));
     }
   }
 
   private void names() throws IOException {
     List<Call> calls = new ArrayList<>();
     calls.add(new Call("getLocalHost", "getLocalHostName", Names.class, "hostName"));
-    if (classes.locate(RESOLVER_PROVIDER).isResolved()) {
+    if (Files.exists(baseModule.resolve(fileOf(InetAddressResolverProvider.class.getName())))) {
       provideResolver();
     } else {
       calls.add(
@@ -143,66 +153,99 @@ final class CallSites {
   }
 
   /**
-   * Generates an {@code InetAddressResolverProvider} that delegates to {@link Names}. The class
+   * Generates an {@link InetAddressResolverProvider} that delegates to {@link Names}. The class
    * must be generated, because this service interface does not exist in Java 17, for which the
-   * library is compiled.
+   * agent is compiled.
    */
   private void provideResolver() {
     String name = Names.class.getName() + "Provider";
-    byte[] provider =
-        byteBuddy
-            .with(MethodGraph.Compiler.Default.forJVMHierarchy())
-            .subclass(types.describe(RESOLVER_PROVIDER).resolve())
-            .implement(types.describe(RESOLVER).resolve())
-            .name(name)
-            .method(named("name"))
-            .intercept(FixedValue.value("swarm4j"))
-            .method(named("get"))
-            .intercept(FixedValue.self())
-            .method(named("lookupByName"))
-            .intercept(MethodCall.invoke(hook(Names.class, "lookupByName")).withArgument(0))
-            .method(named("lookupByAddress"))
-            .intercept(MethodCall.invoke(hook(Names.class, "lookupByAddress")).withArgument(0))
-            .make(types)
-            .getBytes();
-    entries.put(name.replace('.', '/') + ".class", provider);
-    entries.put("META-INF/services/" + RESOLVER_PROVIDER, name.getBytes(StandardCharsets.UTF_8));
+    entries.put(fileOf(name), classFiles.build(ClassDesc.of(name), CallSites::buildResolver));
+    entries.put(
+        "META-INF/services/" + InetAddressResolverProvider.class.getName(),
+        name.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static void buildResolver(ClassBuilder type) {
+    ClassDesc provider = describe(InetAddressResolverProvider.class);
+    ClassDesc resolver = describe(InetAddressResolver.class);
+    Hook byName = Hook.of(Names.class, "lookupByName");
+    Hook byAddress = Hook.of(Names.class, "lookupByAddress");
+
+    type.withVersion(ClassFile.JAVA_17_VERSION, 0)
+        .withFlags(ACC_PUBLIC)
+        .withSuperclass(provider)
+        .withInterfaceSymbols(resolver);
+    type.withMethodBody(
+        INIT_NAME,
+        MTD_void,
+        ACC_PUBLIC,
+        code -> code.aload(0).invokespecial(provider, INIT_NAME, MTD_void).return_());
+    type.withMethodBody(
+        "name", MethodTypeDesc.of(CD_String), ACC_PUBLIC, code -> code.ldc("swarm4j").areturn());
+    type.withMethodBody(
+        "get",
+        MethodTypeDesc.of(resolver, describe(Configuration.class)),
+        ACC_PUBLIC,
+        code -> code.aload(0).areturn());
+    type.withMethodBody(
+        byName.name(),
+        byName.type().insertParameterTypes(1, describe(LookupPolicy.class)),
+        ACC_PUBLIC,
+        code -> byName.callFrom(code.aload(1)).areturn());
+    type.withMethodBody(
+        byAddress.name(),
+        byAddress.type(),
+        ACC_PUBLIC,
+        code -> byAddress.callFrom(code.aload(1)).areturn());
   }
 
   private void replace(String folder, String type, List<Call> calls) throws IOException {
-    DynamicType.Builder<?> builder = byteBuddy.decorate(types.describe(type).resolve(), classes);
+    // The class file API rejects the version of a newer JDK, although the format is the same.
+    ByteBuffer file = ByteBuffer.wrap(Files.readAllBytes(baseModule.resolve(fileOf(type))));
+    int version = file.getInt(VERSION);
+    byte[] bytes = file.putInt(VERSION, ClassFile.latestMajorVersion()).array();
+
     List<Call> unseen = new ArrayList<>(calls);
-    for (Call call : calls) {
-      builder =
-          builder.visit(
-              MemberSubstitution.relaxed()
-                  .method(method -> isCalled(method, call, unseen))
-                  .replaceWith(hook(call.agent(), call.hook()))
-                  .on(nameMatches(call.callers())));
-    }
-    byte[] instrumented = builder.make(types).getBytes();
+    ClassTransform redirections =
+        calls.stream()
+            .map(call -> redirect(call, unseen))
+            .reduce(ClassTransform::andThen)
+            .orElseThrow();
+    bytes = classFiles.transformClass(classFiles.parse(bytes), redirections);
     if (!unseen.isEmpty()) {
       throw new IllegalStateException(
-          "the JDK's class " + type + " does not call " + unseen.get(0).called());
+          "the JDK's class " + type + " does not call " + unseen.getFirst().called());
     }
-    System.arraycopy(
-        original.locate(type).resolve(), VERSION, instrumented, VERSION, Integer.BYTES);
-    entries.put(folder + type, instrumented);
+    entries.put(folder + type, ByteBuffer.wrap(bytes).putInt(VERSION, version).array());
   }
 
-  private static boolean isCalled(MethodDescription method, Call call, List<Call> unseen) {
-    String qualified = method.getDeclaringType().asErasure().getName() + "." + method.getName();
-    boolean called = qualified.equals(call.called()) || method.getName().equals(call.called());
-    if (called) {
-      unseen.remove(call);
-    }
-    return called;
+  private static ClassTransform redirect(Call call, List<Call> unseen) {
+    return ClassTransform.transformingMethodBodies(
+        method -> method.methodName().stringValue().matches(call.callers()),
+        (code, element) -> {
+          if (element instanceof InvokeInstruction invoked && call.matches(invoked)) {
+            unseen.remove(call);
+            call.hook().callFrom(code);
+          } else {
+            code.with(element);
+          }
+        });
   }
 
-  private static MethodDescription hook(Class<?> agent, String name) {
-    return TypeDescription.ForLoadedType.of(agent)
-        .getDeclaredMethods()
-        .filter(named(name).and(isStatic()))
-        .getOnly();
+  private InputStream open(ClassDesc type) {
+    try {
+      return Files.newInputStream(
+          baseModule.resolve(fileOf(type.packageName() + "." + type.displayName())));
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+  }
+
+  private static String fileOf(String className) {
+    return className.replace('.', '/') + ".class";
+  }
+
+  private static ClassDesc describe(Class<?> type) {
+    return ClassDesc.of(type.getName());
   }
 }
