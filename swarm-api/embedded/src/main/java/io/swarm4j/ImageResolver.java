@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 public interface ImageResolver {
 
   /** A resolver that resolves no image, so that specs keep their tags. This is the default. */
-  ImageResolver NONE =
-      (image, authorization) -> CompletableFuture.completedFuture(Optional.empty());
+  ImageResolver NONE = (_, _) -> CompletableFuture.completedFuture(Optional.empty());
 
   /**
    * Looks up the digest that an image reference currently has in its registry.

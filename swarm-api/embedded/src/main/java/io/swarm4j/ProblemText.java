@@ -31,7 +31,7 @@ final class ProblemText {
     Map<List<Object>, List<Problem>> alike = new LinkedHashMap<>();
     for (Problem problem : problems) {
       alike
-          .computeIfAbsent(List.of(problem.state(), problem.text()), same -> new ArrayList<>())
+          .computeIfAbsent(List.of(problem.state(), problem.text()), _ -> new ArrayList<>())
           .add(problem);
     }
     List<String> parts =
@@ -49,7 +49,7 @@ final class ProblemText {
   }
 
   private static String sentence(List<Problem> alike) {
-    Problem first = alike.get(0);
+    Problem first = alike.getFirst();
     if (first.task() == null) {
       return first.text();
     }
@@ -69,7 +69,7 @@ final class ProblemText {
     if (problems.isEmpty()) {
       return "";
     }
-    String name = problems.get(0).name();
+    String name = problems.getFirst().name();
     int dot = name.lastIndexOf('.');
     return dot < 0 ? name : name.substring(0, dot);
   }

@@ -397,6 +397,6 @@ public final class Program {
    */
   @Override
   public String toString() {
-    return "Program[" + spec.words().get(0) + "]";
+    return "Program[" + spec.words().getFirst() + "]";
   }
 }

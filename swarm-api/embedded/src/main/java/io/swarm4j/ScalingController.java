@@ -90,7 +90,7 @@ final class ScalingController implements Controller {
     Observation seen =
         observations.compute(
             name,
-            (same, earlier) ->
+            (_, earlier) ->
                 earlier != null && earlier.continuesWith(service, tx.now())
                     ? earlier
                     : new Observation(service.id(), tx.now()));
@@ -160,7 +160,7 @@ final class ScalingController implements Controller {
   }
 
   private static boolean isRollingOut(Service service) {
-    Outcome latest = service.rollouts().isEmpty() ? null : service.rollouts().get(0).outcome();
+    Outcome latest = service.rollouts().isEmpty() ? null : service.rollouts().getFirst().outcome();
     return service.hold() != null || latest == Outcome.UNDER_WAY || latest == Outcome.PAUSED;
   }
 

@@ -99,7 +99,7 @@ public record ServicePlan(
 
   /** {@return the predicted time until the last task has started or stopped, including delays} */
   public Duration duration() {
-    return steps.isEmpty() ? Duration.ZERO : steps.get(steps.size() - 1).after();
+    return steps.isEmpty() ? Duration.ZERO : steps.getLast().after();
   }
 
   /** {@return a description that hides the values which could be passwords, as events do} */

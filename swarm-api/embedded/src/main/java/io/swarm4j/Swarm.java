@@ -698,7 +698,7 @@ public final class Swarm implements AutoCloseable {
    * @return a handle that stops the watch when it is closed
    */
   public AutoCloseable watch(Consumer<SwarmEvent> listener) {
-    return watchEvents((event, after) -> listener.accept(event));
+    return watchEvents((event, _) -> listener.accept(event));
   }
 
   /**
@@ -1369,7 +1369,7 @@ public final class Swarm implements AutoCloseable {
       added.replaceAll(forThisSwarm);
       RuntimeFactory first = runtime instanceof ForApplications ? null : runtime;
       Map<String, RuntimeFactory> ofNodes = new LinkedHashMap<>(runtimeOf);
-      ofNodes.replaceAll((node, factory) -> forThisSwarm.apply(factory));
+      ofNodes.replaceAll((_, factory) -> forThisSwarm.apply(factory));
       boolean usesDocker =
           Stream.concat(added.stream(), ofNodes.values().stream())
               .anyMatch(ContainerRuntimes.class::isInstance);

@@ -117,7 +117,7 @@ public final class Workers implements RuntimeFactory {
     for (ServiceSpec spec : specs) {
       if (WorkerSpecs.startsByItself(spec)) {
         delayed.computeIfPresent(
-            spec.task().container().image(), (name, image) -> WorkerImages.after(gate, image));
+            spec.task().container().image(), (_, image) -> WorkerImages.after(gate, image));
       }
     }
     return new Workers(specs, delayed);
@@ -137,7 +137,7 @@ public final class Workers implements RuntimeFactory {
     for (ServiceSpec spec : specs) {
       wrapped.computeIfPresent(
           spec.task().container().image(),
-          (name, image) -> WorkerImages.wrapped(image, wrapper.apply(spec, image)));
+          (_, image) -> WorkerImages.wrapped(image, wrapper.apply(spec, image)));
     }
     return new Workers(specs, wrapped);
   }
@@ -246,7 +246,7 @@ public final class Workers implements RuntimeFactory {
      */
     public Builder singleton(String name, Code<Lease> code) {
       JvmImage image = WorkerImages.singleton(code);
-      return add(WorkerSpecs.singleton(name), spec -> image);
+      return add(WorkerSpecs.singleton(name), _ -> image);
     }
 
     /**
@@ -263,7 +263,7 @@ public final class Workers implements RuntimeFactory {
      */
     public Builder sharded(String name, int count, Code<Shard> code) {
       JvmImage image = WorkerImages.sharded(count, code);
-      return add(WorkerSpecs.sharded(name, count), spec -> image);
+      return add(WorkerSpecs.sharded(name, count), _ -> image);
     }
 
     /**

@@ -618,7 +618,7 @@ public final class Agent implements AutoCloseable {
     unknownWriters++;
     CompletableFuture<Boolean> over = new CompletableFuture<>();
     Timer limit = loop.schedule(longest, () -> over.complete(false));
-    removed.whenComplete((done, failure) -> over.complete(true));
+    removed.whenComplete((_, _) -> over.complete(true));
     var _ =
         over.thenRunAsync(
             () -> {

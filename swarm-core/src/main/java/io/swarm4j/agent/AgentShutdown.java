@@ -133,7 +133,7 @@ final class AgentShutdown {
         });
     endAll(run -> handOver(run, limit), limit)
         .whenCompleteAsync(
-            (ended, failure) -> {
+            (_, _) -> {
               allAcknowledged = heard;
               loop.schedule(ShutdownReport.LIMIT, () -> heard.complete(null));
               checkAllAcknowledged();
@@ -154,7 +154,7 @@ final class AgentShutdown {
                     : CompletableFuture.completedFuture(null),
             RestartNotice.MAX_WAIT)
         .whenCompleteAsync(
-            (ended, failure) -> {
+            (_, _) -> {
               allAcknowledged = done;
               loop.schedule(ShutdownReport.LIMIT, () -> done.complete(null));
               checkAllAcknowledged();
@@ -184,7 +184,7 @@ final class AgentShutdown {
               () -> heard.complete(null));
           checkAllAcknowledged();
         });
-    return heard.thenCompose(done -> removeUnrecorded(leaving));
+    return heard.thenCompose(_ -> removeUnrecorded(leaving));
   }
 
   /** Returns the live tasks that must end before the runtime is detached. */
@@ -225,7 +225,7 @@ final class AgentShutdown {
     CompletableFuture<Void> over = new CompletableFuture<>();
     Timer late = loop.schedule(limit, () -> over.complete(null));
     step.whenCompleteAsync(
-        (done, failure) -> {
+        (_, _) -> {
           late.cancel();
           over.complete(null);
         },
@@ -255,14 +255,14 @@ final class AgentShutdown {
                     ? NOTHING
                     : retireAndPassOn(run, limit),
             limit)
-        .handleAsync((done, failure) -> removeUnrecorded(leaving), loop)
+        .handleAsync((_, _) -> removeUnrecorded(leaving), loop)
         .thenCompose(removal -> removal)
         .thenRun(() -> ended.complete(null));
   }
 
   private CompletionStage<Void> retireAndPassOn(TaskRun run, Duration limit) {
     if (run.isOfJob() && run.isLive()) {
-      return stopAndPassOn(run, cause(run, limit), (task, end) -> {});
+      return stopAndPassOn(run, cause(run, limit), (_, _) -> {});
     } else if (run.isOfJob() && !run.isAbandoned()) {
       ends.accept(run.id(), run.status());
     }
@@ -299,7 +299,7 @@ final class AgentShutdown {
     unacknowledged.forEach(report::add);
     unacknowledged.clear();
     endAll(run -> shutDown(run, limit, report), limit)
-        .whenComplete((ended, failure) -> loop.execute(() -> report.finish(done)));
+        .whenComplete((_, _) -> loop.execute(() -> report.finish(done)));
   }
 
   /**
@@ -364,7 +364,7 @@ final class AgentShutdown {
             && lasting.isFenced()
             && !lasting.ranOnThisKernel());
     if (run.isLive()) {
-      return stopAndPassOn(run, cause(run, limit), verified ? receiver : (task, end) -> {});
+      return stopAndPassOn(run, cause(run, limit), verified ? receiver : (_, _) -> {});
     } else if (verified && !run.isAbandoned()) {
       receiver.accept(run.id(), run.status());
     }
@@ -394,7 +394,7 @@ final class AgentShutdown {
     return retire(run, grace)
         // Ignore a failure to stop the task. The call of run.remove() below tries again and logs
         // the error.
-        .exceptionally(failure -> null)
+        .exceptionally(_ -> null)
         .thenRunAsync(
             () -> {
               fencing.release(run);
@@ -431,7 +431,7 @@ final class AgentShutdown {
       Callbacks.thenRun(
           container.whenOutOfReach(), () -> loop.execute(ended.isDone() ? () -> {} : giveUp));
     }
-    return ended.acceptEither(abandoned, over -> {});
+    return ended.acceptEither(abandoned, _ -> {});
   }
 
   void leave(boolean gracefully) {

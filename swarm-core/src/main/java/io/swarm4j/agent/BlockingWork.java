@@ -195,7 +195,7 @@ public final class BlockingWork implements Executor, AutoCloseable {
     CompletableFuture<T> result = own.copy();
     Callbacks.whenComplete(
         result,
-        (value, failure) -> {
+        (_, _) -> {
           if (!own.isDone()) {
             running.cancel(true);
           }
@@ -218,7 +218,7 @@ public final class BlockingWork implements Executor, AutoCloseable {
               result.complete(late.get());
               running.cancel(true);
             });
-    Callbacks.whenComplete(result, (value, failure) -> timer.cancel());
+    Callbacks.whenComplete(result, (_, _) -> timer.cancel());
     return result;
   }
 

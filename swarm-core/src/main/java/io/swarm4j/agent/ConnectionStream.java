@@ -72,7 +72,7 @@ final class ConnectionStream implements TaskStreams.OpenStream {
           uncount.run();
         });
     outlet.mark(new FromTask.Connected());
-    connection.exit().whenCompleteAsync((code, failure) -> ended(failure), loop);
+    connection.exit().whenCompleteAsync((_, failure) -> ended(failure), loop);
   }
 
   private void ended(@Nullable Throwable failure) {

@@ -51,7 +51,7 @@ public record ExecSpec(
     actor = actor == null ? "" : actor;
     Check.of("ExecSpec")
         .that(
-            !command.isEmpty() && !command.get(0).isBlank(),
+            !command.isEmpty() && !command.getFirst().isBlank(),
             Fault.Code.MISSING,
             "command",
             command,

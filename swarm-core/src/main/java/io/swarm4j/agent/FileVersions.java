@@ -59,6 +59,6 @@ final class FileVersions {
   static CompletionStage<Void> replace(Container container, List<TaskFile> news) {
     boolean signal = news.stream().anyMatch(file -> file.onChange() == ChangePolicy.SIGNAL);
     CompletionStage<Void> replaced = container.replaceFiles(news);
-    return signal ? replaced.thenCompose(done -> container.signal(HANG_UP)) : replaced;
+    return signal ? replaced.thenCompose(_ -> container.signal(HANG_UP)) : replaced;
   }
 }

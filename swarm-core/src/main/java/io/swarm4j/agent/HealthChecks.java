@@ -226,8 +226,7 @@ final class HealthChecks implements AutoCloseable {
     return toleratesUnhealthy
         && !passed
         && Long.bitCount(results) == 1
-        && (known.isEmpty()
-            || !known.get(known.size() - 1).output().equals(log.getLast().output()));
+        && (known.isEmpty() || !known.getLast().output().equals(log.getLast().output()));
   }
 
   private State state() {

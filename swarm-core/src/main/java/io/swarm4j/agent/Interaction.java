@@ -43,7 +43,7 @@ public interface Interaction extends AutoCloseable {
    * @param end the action that {@link #close} runs, possibly more than once
    */
   static Interaction of(CompletionStage<Integer> exit, Runnable end) {
-    return of(exit, size -> {}, end);
+    return of(exit, _ -> {}, end);
   }
 
   /**

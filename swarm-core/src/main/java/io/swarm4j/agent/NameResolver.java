@@ -50,5 +50,5 @@ public interface NameResolver {
   }
 
   /** A resolver that knows no names. */
-  NameResolver NONE = (name, networks) -> List.of();
+  NameResolver NONE = (_, _) -> List.of();
 }

@@ -84,7 +84,7 @@ final class NodeMeter {
     if (container.countsConnections()) {
       return () -> {};
     }
-    Connections counts = connections.computeIfAbsent(container.task(), task -> new Connections());
+    Connections counts = connections.computeIfAbsent(container.task(), _ -> new Connections());
     counts.open++;
     counts.unreported++;
     return () -> counts.open--;
@@ -116,7 +116,7 @@ final class NodeMeter {
     Timer limit = all.isDone() ? Timer.NONE : loop.schedule(RUNTIME_LIMIT, () -> all.cancel(false));
     var _ =
         all.whenCompleteAsync(
-            (done, failure) -> {
+            (_, _) -> {
               limit.cancel();
               answer.accept(collect(asked));
             },

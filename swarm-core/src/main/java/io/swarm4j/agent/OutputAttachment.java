@@ -20,7 +20,7 @@ final class OutputAttachment implements LogSink, Interaction {
 
   OutputAttachment(Container container, ExecStreams streams) {
     this.streams = streams;
-    this.exit = outputDone.thenCompose(done -> container.exit()).thenApply(Container.Exit::code);
+    this.exit = outputDone.thenCompose(_ -> container.exit()).thenApply(Container.Exit::code);
     this.reading = container.logs(FROM_NOW_ON, this);
   }
 

@@ -89,7 +89,7 @@ final class PortWatch implements AutoCloseable {
     return ports.stream()
         .filter(published::contains)
         .findFirst()
-        .orElse(ports.isEmpty() ? null : ports.get(0));
+        .orElse(ports.isEmpty() ? null : ports.getFirst());
   }
 
   /** Returns the first closed ports, and a group of the others that changes with each round. */
@@ -109,7 +109,7 @@ final class PortWatch implements AutoCloseable {
     List<CompletableFuture<Boolean>> probes =
         ports.stream()
             .map(port -> container.listensOn(port, PROBE_TIMEOUT).toCompletableFuture())
-            .map(probe -> probe.exceptionally(failure -> false))
+            .map(probe -> probe.exceptionally(_ -> false))
             .toList();
     var _ =
         CompletableFuture.allOf(probes.toArray(CompletableFuture[]::new))

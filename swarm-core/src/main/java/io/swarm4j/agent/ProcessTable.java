@@ -78,11 +78,11 @@ public record ProcessTable(List<String> titles, List<List<String>> rows) {
     text.lines()
         .filter(line -> !line.isBlank())
         .forEach(line -> {
-          int columns = lines.isEmpty() ? 0 : lines.get(0).size();
+          int columns = lines.isEmpty() ? 0 : lines.getFirst().size();
           lines.add(Arrays.asList(line.strip().split(blanks, columns)));
         });
     return lines.isEmpty()
         ? new ProcessTable(USUAL, List.of())
-        : new ProcessTable(lines.get(0), lines.subList(1, lines.size()));
+        : new ProcessTable(lines.getFirst(), lines.subList(1, lines.size()));
   }
 }

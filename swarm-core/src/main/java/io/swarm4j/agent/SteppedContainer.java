@@ -117,7 +117,7 @@ public abstract class SteppedContainer implements Container {
   protected final void hasEnded(Exit exit) {
     Callbacks.whenComplete(
         started,
-        (status, failure) -> loop.execute(() -> finish(failure == null ? exit : null, failure)));
+        (_, failure) -> loop.execute(() -> finish(failure == null ? exit : null, failure)));
   }
 
   /** Returns the loop on which all steps run. */
@@ -172,7 +172,7 @@ public abstract class SteppedContainer implements Container {
     preparation = safely(this::doPrepare);
     Callbacks.whenComplete(
         preparation,
-        (done, failure) ->
+        (_, failure) ->
             loop.execute(() -> {
               if (failure == null) {
                 prepared.complete(null);
@@ -188,7 +188,7 @@ public abstract class SteppedContainer implements Container {
     }
     startAsked = true;
     beginPrepare();
-    Callbacks.whenComplete(prepared, (done, failure) -> loop.execute(this::launch));
+    Callbacks.whenComplete(prepared, (_, _) -> loop.execute(this::launch));
   }
 
   private void launch() {
@@ -289,15 +289,13 @@ public abstract class SteppedContainer implements Container {
     beginStop(Duration.ZERO);
     Callbacks.whenComplete(
         stopped,
-        (done, failure) ->
-            Callbacks.whenComplete(
-                preparation, (also, failed) -> loop.execute(this::finishRemove)));
+        (_, _) -> Callbacks.whenComplete(preparation, (_, _) -> loop.execute(this::finishRemove)));
   }
 
   private void finishRemove() {
     Callbacks.whenComplete(
         safely(this::doRemove),
-        (done, failure) -> {
+        (_, failure) -> {
           if (failure == null) {
             removed.complete(null);
           } else {

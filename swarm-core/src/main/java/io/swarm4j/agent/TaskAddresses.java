@@ -81,7 +81,7 @@ public final class TaskAddresses {
   public static InetSocketAddress own(TaskContext context, int port) {
     PortMap shared = sharedBy(context);
     InetSocketAddress elsewhere =
-        shared == null ? null : shared.find(assigned(context).get(0), port);
+        shared == null ? null : shared.find(assigned(context).getFirst(), port);
     return elsewhere == null ? new InetSocketAddress(first(context), port) : elsewhere;
   }
 
@@ -98,7 +98,7 @@ public final class TaskAddresses {
   public static InetSocketAddress reach(TaskContext context, List<InetAddress> addresses, int port)
       throws ConnectException {
     PortMap shared = sharedBy(context);
-    InetAddress first = addresses.get(0);
+    InetAddress first = addresses.getFirst();
     if (shared == null) {
       return new InetSocketAddress(first, port);
     }
@@ -120,7 +120,7 @@ public final class TaskAddresses {
 
   /** Returns the first address on this machine to which the task can bind. See {@link #of}. */
   public static InetAddress first(TaskContext context) {
-    return of(context).get(0);
+    return of(context).getFirst();
   }
 
   /**

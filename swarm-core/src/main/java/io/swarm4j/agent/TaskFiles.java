@@ -85,7 +85,7 @@ final class TaskFiles {
     }
     news.forEach(this::keepForRedaction);
     FileVersions.replace(Objects.requireNonNull(run.container()), filledIn)
-        .whenComplete((done, failure) -> loop.execute(() -> refreshed(news, failure)));
+        .whenComplete((_, failure) -> loop.execute(() -> refreshed(news, failure)));
   }
 
   private void keepForRedaction(TaskFile file) {
@@ -93,7 +93,7 @@ final class TaskFiles {
     replacements.add(file);
     List<TaskFile> versions = replacements.stream().filter(file::isInPlaceOf).toList();
     if (versions.size() > KEPT_VERSIONS) {
-      replacements.remove(versions.get(0));
+      replacements.remove(versions.getFirst());
     }
   }
 

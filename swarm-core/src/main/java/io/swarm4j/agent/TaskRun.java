@@ -337,7 +337,7 @@ final class TaskRun {
     made.onProgress(reason -> loop.execute(() -> progress(reason)));
     made.onLinger(why -> loop.execute(() -> lingers(why)));
     readiness.followAddress(made);
-    Runnable prepare = () -> then(made.prepare(), done -> prepared());
+    Runnable prepare = () -> then(made.prepare(), _ -> prepared());
     if (volumes == null && !(made instanceof VolumeUser)) {
       prepare.run();
     } else {
@@ -511,7 +511,7 @@ final class TaskRun {
     CompletionStage<Void> stopped = container.stop(cause.grace());
     if (first) {
       stopped.whenCompleteAsync(
-          (done, failure) -> {
+          (_, failure) -> {
             if (failure != null) {
               LOG.warn("task {} could not be stopped gracefully", id, failure);
             }
@@ -520,8 +520,7 @@ final class TaskRun {
                   "the node could not stop the task, so its successor waits until it has exited");
               Objects.requireNonNull(container)
                   .exit()
-                  .whenCompleteAsync(
-                      (exit, neverStarted) -> become(cause.end(status, loop.now())), loop);
+                  .whenCompleteAsync((_, _) -> become(cause.end(status, loop.now())), loop);
               return;
             }
             become(cause.end(status, loop.now()));
@@ -541,7 +540,7 @@ final class TaskRun {
     boolean endedFirst = !stopping && exit() != null && agent.expiry(this) == null;
     return stop(cause.unreported())
         .thenApplyAsync(
-            stopped -> {
+            _ -> {
               // An abandoned task ignores the end of its start, but its code may have run.
               ContainerStatus ran = status.container() == null ? valueOf(start) : null;
               TaskStatus last = ran == null ? status : status.withContainer(ran);
@@ -715,7 +714,7 @@ final class TaskRun {
     abandon();
     return container
         .stop(grace)
-        .handleAsync((stopped, failure) -> remove(), loop)
+        .handleAsync((_, _) -> remove(), loop)
         .thenCompose(removal -> removal);
   }
 
@@ -727,7 +726,7 @@ final class TaskRun {
     }
     return container
         .remove()
-        .whenComplete((done, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure != null) {
             LOG.warn(
                 "the removal of task {} failed and may have left something behind, such as"

@@ -41,7 +41,7 @@ final class VolumeDeleter {
       if (!done.contains(order) && running.add(order)) {
         runtime
             .deleteVolumes(order.scope(), order.volume())
-            .whenComplete((none, failure) -> loop.execute(() -> ended(order, failure)));
+            .whenComplete((_, failure) -> loop.execute(() -> ended(order, failure)));
       }
     }
   }

@@ -246,7 +246,7 @@ final class AssignmentRouter {
       return false;
     }
     withdrawing.add(task.id());
-    withdrawn.whenComplete((done, failure) -> loop.execute(() -> stop(task.id())));
+    withdrawn.whenComplete((_, _) -> loop.execute(() -> stop(task.id())));
     return true;
   }
 

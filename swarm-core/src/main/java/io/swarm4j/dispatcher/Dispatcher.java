@@ -150,7 +150,7 @@ public final class Dispatcher implements Reconciler {
       } else if (request instanceof TaskRequest.Meter meter
           && meter.request() instanceof UsageRequest.Sum query) {
         loop.execute(() -> sum(query, receiver));
-        return part -> {};
+        return _ -> {};
       } else if (request instanceof TaskRequest.Transfer(FileRequest.Stage stage)) {
         return mover.stage(node, stage, receiver);
       } else if (request instanceof TaskRequest.Transfer) {
@@ -169,8 +169,8 @@ public final class Dispatcher implements Reconciler {
     }
     present
         .received()
-        .thenCompose(done ->
-            new UsageSurvey(query, loop, writes, streams, ledger, present).run(store.view()))
+        .thenCompose(
+            _ -> new UsageSurvey(query, loop, writes, streams, ledger, present).run(store.view()))
         .whenComplete((report, failure) -> {
           if (failure == null) {
             receiver.accept(new FromTask.Summed(report));
@@ -286,7 +286,7 @@ public final class Dispatcher implements Reconciler {
           StatusMerge.apply(tx, unfit.node(), unfit.ended());
           ledger.addSamples(tx, unfit.node(), unfit.usage(), true);
         })
-        .whenComplete((done, failure) ->
+        .whenComplete((_, failure) ->
             peer.out.accept(
                 failure == null
                     ? new ToNode.Refused(unfit.why(), unfit.closing())
@@ -376,7 +376,7 @@ public final class Dispatcher implements Reconciler {
           StatusMerge.apply(tx, session.node, tasks);
           ledger.addSamples(tx, session.node, usage, true);
         })
-        .whenComplete((done, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure == null && sessions.isOpen(session)) {
             session.send(new ToNode.ReportHeard(session.id, report.sequence()));
           }

@@ -55,7 +55,7 @@ final class Downtimes {
     Instant stamp = down.status().since();
     return outages.compute(
         down.id(),
-        (id, known) ->
+        (_, known) ->
             known != null && known.stamp.equals(stamp)
                 ? known
                 : new Outage(stamp, MonotonicTime.now(loop)));

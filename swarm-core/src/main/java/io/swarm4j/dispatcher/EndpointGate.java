@@ -39,5 +39,5 @@ public interface EndpointGate {
    * A gate that lets every task stop immediately. It is for swarms in which no load balancer has to
    * stop sending connections to the task first.
    */
-  EndpointGate OPEN = (task, revision) -> CompletableFuture.completedFuture(null);
+  EndpointGate OPEN = (_, _) -> CompletableFuture.completedFuture(null);
 }

@@ -52,7 +52,7 @@ final class GroupChanges {
       return false;
     }
     MonotonicTime now = MonotonicTime.now(loop);
-    MonotonicTime deadline = deadlines.computeIfAbsent(node, id -> now.plus(LONGEST_WAIT));
+    MonotonicTime deadline = deadlines.computeIfAbsent(node, _ -> now.plus(LONGEST_WAIT));
     Duration rest = Collections.min(List.of(now.until(deadline), now.until(called.plus(MEMORY))));
     if (rest.compareTo(Duration.ZERO) <= 0) {
       return false;

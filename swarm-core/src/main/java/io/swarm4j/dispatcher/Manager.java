@@ -157,8 +157,7 @@ public final class Manager {
       begun = first;
       leaderships.incrementAndGet();
       leading = true;
-      loop.execute(
-          () -> control.offer(tx -> {}).whenComplete((done, lost) -> first.complete(null)));
+      loop.execute(() -> control.offer(_ -> {}).whenComplete((_, _) -> first.complete(null)));
     }
 
     @Override

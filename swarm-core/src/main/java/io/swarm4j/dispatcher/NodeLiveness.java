@@ -278,8 +278,7 @@ final class NodeLiveness {
    * it has not. Rejected attempts are not counted, so a node that keeps retrying is not locked out.
    */
   boolean exceedsRegistrationRate(NodeId node) {
-    ArrayDeque<MonotonicTime> recent =
-        registrations.computeIfAbsent(node, id -> new ArrayDeque<>());
+    ArrayDeque<MonotonicTime> recent = registrations.computeIfAbsent(node, _ -> new ArrayDeque<>());
     MonotonicTime now = MonotonicTime.now(loop);
     Duration window = timing().registrationWindow();
     while (!recent.isEmpty() && !recent.peek().isAfter(now.minus(window))) {
@@ -466,7 +465,7 @@ final class NodeLiveness {
     Control present = control;
     if (present != null) {
       MonotonicTime now = MonotonicTime.now(loop);
-      Duration waited = disconnectedAt.computeIfAbsent(node.id(), id -> now).until(now);
+      Duration waited = disconnectedAt.computeIfAbsent(node.id(), _ -> now).until(now);
       reconnectGrace.await(
           present,
           node.id(),

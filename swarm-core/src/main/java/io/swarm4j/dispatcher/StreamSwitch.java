@@ -56,7 +56,7 @@ final class StreamSwitch implements NodeStreams {
     Session session = sessions.get(node);
     if (session == null) {
       listener.handle(end("node " + node + " is not available: it is not connected to the leader"));
-      return part -> {};
+      return _ -> {};
     }
     long id = lastStream.incrementAndGet();
     session.streams.put(id, listener);

@@ -55,7 +55,7 @@ final class TaskConnections {
           new FromTask.End(
               new Outcome.Failed(
                   Cause.REFUSED, "the task is being stopped and accepts no new connections")));
-      return part -> {};
+      return _ -> {};
     }
     NodeStreams.Stream stream =
         streams.open(
@@ -77,7 +77,7 @@ final class TaskConnections {
   }
 
   private synchronized Runnable count(TaskRequest.Connect request) {
-    Open those = open.computeIfAbsent(request.task(), task -> new Open());
+    Open those = open.computeIfAbsent(request.task(), _ -> new Open());
     those.count++;
     those.drain = request.drain();
     AtomicBoolean closed = new AtomicBoolean();

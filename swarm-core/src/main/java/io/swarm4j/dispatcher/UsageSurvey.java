@@ -93,7 +93,7 @@ final class UsageSurvey {
   CompletionStage<UsageReport> run(State state) {
     for (Task task : tasks(state)) {
       if (task.nodeId() != null && task.holdsNode()) {
-        asked.computeIfAbsent(task.nodeId(), node -> new ArrayList<>()).add(task.id());
+        asked.computeIfAbsent(task.nodeId(), _ -> new ArrayList<>()).add(task.id());
       }
     }
     List<Node> nodes =
@@ -109,11 +109,9 @@ final class UsageSurvey {
     if (nodes.isEmpty()) {
       allResponded.complete(null);
     }
-    return allResponded.thenCompose(done -> {
+    return allResponded.thenCompose(_ -> {
       limit.cancel();
-      return writes
-          .submit(this::conclude)
-          .thenCompose(report -> remembered.thenApply(everywhere -> report));
+      return writes.submit(this::conclude).thenCompose(report -> remembered.thenApply(_ -> report));
     });
   }
 
@@ -287,9 +285,9 @@ final class UsageSurvey {
 
     void add(String scope, @Nullable ServiceId service, Usage usage) {
       total = total.plus(usage);
-      scopes.computeIfPresent(scope, (name, sum) -> sum.plus(usage));
+      scopes.computeIfPresent(scope, (_, sum) -> sum.plus(usage));
       if (service != null) {
-        services.computeIfPresent(service, (id, sum) -> sum.plus(usage));
+        services.computeIfPresent(service, (_, sum) -> sum.plus(usage));
       }
     }
   }

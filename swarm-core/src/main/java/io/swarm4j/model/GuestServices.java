@@ -91,7 +91,7 @@ public final class GuestServices {
       return null;
     }
     try {
-      return NodeId.parse(spec.task().placement().constraints().get(0).value());
+      return NodeId.parse(spec.task().placement().constraints().getFirst().value());
     } catch (InvalidSpecException noId) {
       return null;
     }

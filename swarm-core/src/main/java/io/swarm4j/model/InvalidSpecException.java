@@ -29,7 +29,7 @@ public class InvalidSpecException extends SwarmException {
 
   private static String describe(List<Fault> faults) {
     return faults.size() == 1
-        ? faults.get(0).toString()
+        ? faults.getFirst().toString()
         : faults.size()
             + " errors: "
             + faults.stream().map(Fault::toString).collect(Collectors.joining("; "));

@@ -162,7 +162,7 @@ public record JobPolicy(
     Set<String> known = new TreeSet<>(required);
     known.addAll(parameters.keySet());
     new TreeMap<>(given)
-        .forEach((name, value) -> {
+        .forEach((name, _) -> {
           if (!known.contains(name)) {
             faults.add(
                 new Fault(

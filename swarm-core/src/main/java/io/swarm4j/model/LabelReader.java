@@ -75,7 +75,7 @@ public final class LabelReader {
     }
     try {
       return parse.apply(text.strip());
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       check.that(false, "labels." + prefix + name, text, accepted);
       return otherwise;
     }

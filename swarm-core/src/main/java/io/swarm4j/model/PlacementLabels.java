@@ -107,7 +107,7 @@ public final class PlacementLabels {
             .affinities(affinities)
             .topology(topology)
             .wishes(wishes)
-            .priority(priorities.get(priorities.size() - 1)));
+            .priority(priorities.getLast()));
   }
 
   /**
@@ -159,6 +159,6 @@ public final class PlacementLabels {
   }
 
   private static void put(Map<String, StringJoiner> labels, String key, Object rule) {
-    labels.computeIfAbsent(key, any -> new StringJoiner(", ")).add(rule.toString());
+    labels.computeIfAbsent(key, _ -> new StringJoiner(", ")).add(rule.toString());
   }
 }

@@ -40,14 +40,14 @@ final class RuleText {
     Map<String, String> options = new LinkedHashMap<>();
     boolean malformed = false;
     while (words.size() > 1) {
-      String last = words.get(words.size() - 1);
+      String last = words.getLast();
       int equals = last.indexOf('=');
       if (equals < 1 || !last.substring(0, equals).matches("[a-z-]+")) {
         break;
       }
       String key = last.substring(0, equals);
       malformed |= !known.contains(key) || options.put(key, last.substring(equals + 1)) != null;
-      words.remove(words.size() - 1);
+      words.removeLast();
     }
     RuleText rule = new RuleText(type, text, String.join(" ", words));
     rule.options.putAll(options);

@@ -26,7 +26,7 @@ public record StuckRemoval(
     if (all.isEmpty()) {
       return "";
     }
-    StuckRemoval first = all.get(0);
+    StuckRemoval first = all.getFirst();
     String others = all.size() == 1 ? "" : " and " + (all.size() - 1) + " more";
     return "cannot remove "
         + first.name

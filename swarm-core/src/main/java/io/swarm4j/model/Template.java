@@ -245,7 +245,7 @@ public final class Template {
             term instanceof Application call
                     && TemplateFunctions.LOOK_UPS.contains(call.function())
                     && call.arguments().size() == 1
-                    && call.arguments().get(0) instanceof Literal name
+                    && call.arguments().getFirst() instanceof Literal name
                 ? Stream.of(new Call(call.function(), name.value().toString()))
                 : Stream.empty())
         .toList();

@@ -241,7 +241,7 @@ final class TemplateRun {
     List<Object> arguments = new ArrayList<>();
     application.arguments().forEach(each -> arguments.add(value(each)));
     if (name.equals("join") && !arguments.isEmpty()) {
-      spend((long) arguments.size() * TemplateFunctions.text(arguments.get(0)).length());
+      spend((long) arguments.size() * TemplateFunctions.text(arguments.getFirst()).length());
     } else if (name.equals("urlquery")) {
       arguments.forEach(each -> spend((long) URL_GROWTH * TemplateFunctions.text(each).length()));
     }
@@ -249,7 +249,7 @@ final class TemplateRun {
       return TemplateFunctions.apply(name, arguments);
     }
     String argument =
-        TemplateFunctions.string(TemplateFunctions.count(name, arguments, 1, 1).get(0));
+        TemplateFunctions.string(TemplateFunctions.count(name, arguments, 1, 1).getFirst());
     String found = values.call(new Template.Call(name, argument));
     if (found == null && !name.equals("env")) {
       // Omits the function's argument from the error, because the argument may be the content of a

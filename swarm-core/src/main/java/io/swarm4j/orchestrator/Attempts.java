@@ -52,8 +52,8 @@ final class Attempts {
    */
   void keepNewest(int needed) {
     long total = total();
-    while (!entries.isEmpty() && total - entries.get(0).count() >= needed) {
-      total -= entries.remove(0).count();
+    while (!entries.isEmpty() && total - entries.getFirst().count() >= needed) {
+      total -= entries.removeFirst().count();
     }
   }
 

@@ -82,7 +82,7 @@ record CallRoute(boolean restricts, List<Node> nodes) {
     List<Node> idleFirst = new ArrayList<>(nodes);
     idleFirst.sort(Comparator.comparingInt(node -> Collections.frequency(busy, node.id())));
     return Objects.requireNonNullElse(
-        placements.firstWithRoom(tx, service, idleFirst, List.of()), idleFirst.get(0).id());
+        placements.firstWithRoom(tx, service, idleFirst, List.of()), idleFirst.getFirst().id());
   }
 
   /**

@@ -342,7 +342,7 @@ public final class ControlLoop implements AutoCloseable {
   private void commit(StoreTransaction tx, List<Outcome> taken) {
     store
         .commit(tx)
-        .whenComplete((done, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure == null) {
             taken.forEach(Outcome::answer);
           } else {
@@ -571,7 +571,7 @@ public final class ControlLoop implements AutoCloseable {
 
     private List<Change> drain() {
       if (unread.size() <= 1) {
-        List<Change> only = unread.isEmpty() ? List.of() : unread.get(0);
+        List<Change> only = unread.isEmpty() ? List.of() : unread.getFirst();
         unread.clear();
         return only;
       }
@@ -661,7 +661,7 @@ public final class ControlLoop implements AutoCloseable {
     @Override
     public CompletionStage<@Nullable Void> committed() {
       return leadership == epoch
-          ? offer(tx -> {})
+          ? offer(_ -> {})
           : CompletableFuture.failedFuture(
               new UnavailableException("this manager no longer leads the swarm"));
     }

@@ -35,7 +35,7 @@ public final class DependencyCycle {
     while (!open.isEmpty()) {
       if (!open.peek().hasNext()) {
         open.pop();
-        String left = path.remove(path.size() - 1);
+        String left = path.removeLast();
         onPath.remove(left);
         done.add(left);
         continue;

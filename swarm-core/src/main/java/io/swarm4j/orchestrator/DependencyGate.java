@@ -124,7 +124,7 @@ public final class DependencyGate implements Reconciler {
     List<String> names =
         dependencies.stream().map(each -> key(dependent.scope(), each.service())).toList();
     for (String name : names) {
-      dependents.computeIfAbsent(name, any -> new LinkedHashSet<>()).add(dependent);
+      dependents.computeIfAbsent(name, _ -> new LinkedHashSet<>()).add(dependent);
     }
     return new Waiting(new LinkedHashSet<>(), names);
   }
@@ -136,7 +136,7 @@ public final class DependencyGate implements Reconciler {
       waiting.remove(dependent);
       for (String name : known.names) {
         dependents.computeIfPresent(
-            name, (any, all) -> all.remove(dependent) && all.isEmpty() ? null : all);
+            name, (_, all) -> all.remove(dependent) && all.isEmpty() ? null : all);
       }
     }
   }

@@ -63,7 +63,7 @@ final class Drains {
     if (drain != null && deadline != null && !isOver(control, drain) && planned.add(deadline)) {
       control.after(
           remaining(control, drain),
-          later -> {
+          _ -> {
             planned.remove(deadline);
             timedOut.accept(id);
           });

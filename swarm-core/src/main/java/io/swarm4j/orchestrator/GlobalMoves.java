@@ -71,7 +71,7 @@ final class GlobalMoves {
       stop(tx, task.id());
       return;
     }
-    leaving.computeIfAbsent(service.id(), any -> new LinkedHashSet<>()).add(task.id());
+    leaving.computeIfAbsent(service.id(), _ -> new LinkedHashSet<>()).add(task.id());
     changed.add(service.id());
   }
 

@@ -251,7 +251,7 @@ public final class JobScheduler implements Reconciler {
     if (status.waiting().isEmpty()) {
       return service;
     }
-    Instant first = status.waiting().get(0);
+    Instant first = status.waiting().getFirst();
     Service waiting = tx.put(service.withJob(backlog.removeFirst(tx, service, status)));
     return JobWrites.start(tx, waiting, first, Map.of());
   }

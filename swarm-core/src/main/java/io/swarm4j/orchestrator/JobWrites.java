@@ -171,7 +171,7 @@ public final class JobWrites {
     int limit = policy.keepRuns();
     Set<Integer> endedLast = policy.concurrentRuns() > 1 ? endedLast(runs, policy) : null;
     JobRun unqueued =
-        JobVariables.isEnqueued(runs.get(0)) ? JobVariables.lastUnqueuedRun(runs) : null;
+        JobVariables.isEnqueued(runs.getFirst()) ? JobVariables.lastUnqueuedRun(runs) : null;
     long enqueuedBytes = 0;
     List<JobRun> kept = new ArrayList<>();
     Set<Integer> forgotten = new HashSet<>();

@@ -168,7 +168,7 @@ final class LostNodes {
     if (planned.add(due)) {
       control.after(
           Duration.between(control.now(), due.at()),
-          tx -> {
+          _ -> {
             planned.remove(due);
             recheck.accept(due.node());
           });
@@ -226,7 +226,7 @@ final class LostNodes {
       moving.put(id, control.now());
       control.after(
           MAX_MOVE,
-          later -> {
+          _ -> {
             if (moving.remove(id) != null) {
               letOthersMove();
             }

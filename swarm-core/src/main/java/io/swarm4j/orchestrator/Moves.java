@@ -117,9 +117,7 @@ final class Moves {
   }
 
   private void follow(Task successor) {
-    underWay
-        .computeIfAbsent(successor.serviceId(), any -> new LinkedHashSet<>())
-        .add(successor.id());
+    underWay.computeIfAbsent(successor.serviceId(), _ -> new LinkedHashSet<>()).add(successor.id());
     scheduleTimeout(successor);
   }
 
@@ -231,7 +229,7 @@ final class Moves {
     }
     if (mayBegin(tx, task)) {
       leaving
-          .computeIfAbsent(service.id(), any -> new LinkedHashMap<>())
+          .computeIfAbsent(service.id(), _ -> new LinkedHashMap<>())
           .putIfAbsent(task.id(), departure);
       advance(tx, service);
     }

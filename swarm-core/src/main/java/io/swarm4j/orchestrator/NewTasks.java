@@ -89,7 +89,8 @@ final class NewTasks {
     if (service.forSlot(slot).spec().isFenced()) {
       List<Task> holders = FenceGate.holders(tx, service.id(), slot, iteration);
       if (!holders.isEmpty()) {
-        return new Start(TaskState.READY, new Reason.AwaitingPredecessor(holders.get(0).id()), "");
+        return new Start(
+            TaskState.READY, new Reason.AwaitingPredecessor(holders.getFirst().id()), "");
       }
     }
     Dependency unmet = Dependencies.unmet(tx, service.scope(), service.forSlot(slot).spec());

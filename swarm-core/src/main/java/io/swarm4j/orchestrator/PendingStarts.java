@@ -264,7 +264,7 @@ final class PendingStarts {
     Start start = new Start(task, awaited, control.now(), due, delay);
     starts.put(task, start);
     awaited.forEach(predecessor ->
-        byPredecessor.computeIfAbsent(predecessor, id -> new LinkedHashSet<>(2)).add(start));
+        byPredecessor.computeIfAbsent(predecessor, _ -> new LinkedHashSet<>(2)).add(start));
     Duration remaining = Duration.between(control.now(), due);
     if (remaining.isNegative() || remaining.isZero()) {
       start.delayPassed = true;

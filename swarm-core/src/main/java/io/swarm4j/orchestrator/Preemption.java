@@ -110,7 +110,7 @@ public final class Preemption implements Reconciler {
               .filter(task -> !task.isDesiredAlive() && isEnding(tx, task.id()))
               .map(Task::id)
               .toList();
-      waiting.replaceAll((task, none) -> ending);
+      waiting.replaceAll((_, _) -> ending);
     }
     arrived.clear();
     plan(Duration.ZERO);
@@ -295,7 +295,7 @@ public final class Preemption implements Reconciler {
       // Each service limits how many of its tasks may be made unavailable. Counts only ready tasks
       // against this limit, because the other tasks are unavailable already.
       int ready = task.status().isReady() ? 1 : 0;
-      int most = spare.computeIfAbsent(service.id(), id -> Takeovers.spare(state, service));
+      int most = spare.computeIfAbsent(service.id(), _ -> Takeovers.spare(state, service));
       if (counts.merge(service.id(), ready, Integer::sum) > most) {
         return false;
       }

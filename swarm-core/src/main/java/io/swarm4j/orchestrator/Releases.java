@@ -177,7 +177,7 @@ final class Releases {
       fail(
           tx,
           service,
-          "failure of canary " + tx.nameOf(failed.get(0)) + ", " + error(failed.get(0)));
+          "failure of canary " + tx.nameOf(failed.getFirst()) + ", " + error(failed.getFirst()));
       return;
     }
     List<Task> ready = Canaries.ready(tx, service);
@@ -264,7 +264,7 @@ final class Releases {
       return true;
     }
     ServiceId id = service.id();
-    alarms.put(id, control.after(left, later -> dirty.add(id)));
+    alarms.put(id, control.after(left, _ -> dirty.add(id)));
     return false;
   }
 

@@ -198,7 +198,7 @@ final class ReplicatedServices {
         free = numbers.nextClearBit(free + 1);
         missing[i] = free;
       } else {
-        missing[i] = ((SlotKey.Numbered) unused.remove(0)).number();
+        missing[i] = ((SlotKey.Numbered) unused.removeFirst()).number();
       }
       numbers.set(missing[i]);
     }

@@ -18,7 +18,7 @@ final class RestartHistories {
    */
   RestartHistory of(ServiceId service, SlotKey slot, long specVersion, int iteration) {
     Map<SlotKey, RestartHistory> slots =
-        histories.computeIfAbsent(service, id -> new LinkedHashMap<>());
+        histories.computeIfAbsent(service, _ -> new LinkedHashMap<>());
     RestartHistory history = slots.get(slot);
     if (history == null || !history.isOf(specVersion, iteration)) {
       history = new RestartHistory(specVersion, iteration);

@@ -49,7 +49,7 @@ public final class RestartSupervisor implements Reconciler {
   private final PendingStarts starts = new PendingStarts(this::overdue, restarting);
   private final Takeovers takeovers = new Takeovers(starts, restarting);
   private final Moves moves = new Moves(this);
-  private BiConsumer<Task, Transaction> overdueListener = (task, tx) -> {};
+  private BiConsumer<Task, Transaction> overdueListener = (_, _) -> {};
 
   @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
@@ -76,7 +76,7 @@ public final class RestartSupervisor implements Reconciler {
     for (Service service : tx.services()) {
       for (SlotKey slot : tx.slotsOf(service.id())) {
         List<Task> tasks = tx.tasksIn(service.id(), slot);
-        if (tasks.size() > 1 || tasks.get(0).desiredState() == TaskState.READY) {
+        if (tasks.size() > 1 || tasks.getFirst().desiredState() == TaskState.READY) {
           recall(tx, service, slot, tasks);
           for (Task task : tasks) {
             if (TaskWaits.isWaitingForStorage(task)) {
@@ -85,10 +85,10 @@ public final class RestartSupervisor implements Reconciler {
             moves.recall(tx, task);
             takeovers.consider(tx, task);
           }
-        } else if (tasks.get(0).state() == TaskState.NEW) {
+        } else if (tasks.getFirst().state() == TaskState.NEW) {
           // Register a task in state NEW as well. It may be waiting for an IP address, and then
           // competes with replacement tasks for the next address that is released.
-          takeovers.consider(tx, tasks.get(0));
+          takeovers.consider(tx, tasks.getFirst());
         }
       }
     }
@@ -97,7 +97,7 @@ public final class RestartSupervisor implements Reconciler {
   @SuppressWarnings("ReferenceEquality") // The task is an element of the same list.
   private void recall(Transaction tx, Service service, SlotKey slot, List<Task> tasks) {
     tasks.sort(Takeovers.OLDEST_FIRST);
-    Task newest = tasks.get(tasks.size() - 1);
+    Task newest = tasks.getLast();
     RestartPolicy policy = tx.specOf(newest).task().effectiveRestart();
     RestartHistory history =
         histories.of(service.id(), slot, newest.specVersion(), newest.iteration());
@@ -392,7 +392,7 @@ public final class RestartSupervisor implements Reconciler {
     if (ending.isEmpty()) {
       return NewTasks.create(control, tx, service, slot, iteration);
     }
-    Reason held = new Reason.AwaitingPredecessor(ending.get(0).id());
+    Reason held = new Reason.AwaitingPredecessor(ending.getFirst().id());
     Task next = NewTasks.createWaiting(control, tx, service, slot, iteration, held);
     starts.await(tx, next, ending);
     return next;
@@ -473,7 +473,7 @@ public final class RestartSupervisor implements Reconciler {
       List<Task> earlier,
       Takeover takeover,
       @Nullable NodeId node) {
-    Task last = earlier.get(earlier.size() - 1);
+    Task last = earlier.getLast();
     Task next = NewTasks.createSuccessor(control, tx, service, last, takeover, node);
     if (!takeover.startsFirst()) {
       starts.await(tx, next, earlier);

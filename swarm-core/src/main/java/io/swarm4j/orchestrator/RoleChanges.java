@@ -96,8 +96,8 @@ public final class RoleChanges implements Reconciler {
     // This orders the removal after any earlier addition of the node to the group.
     asked
         .committed()
-        .thenCompose(done -> remove.apply(id))
-        .whenComplete((done, failure) -> {
+        .thenCompose(_ -> remove.apply(id))
+        .whenComplete((_, failure) -> {
           if (failure == null) {
             asked.after(Duration.ZERO, tx -> demote(tx, id));
           } else {

@@ -560,7 +560,7 @@ final class Rollout {
   }
 
   private static Takeover takeover(List<Task> serving, UpdateOrder order) {
-    NodeId from = Objects.requireNonNull(serving.get(serving.size() - 1).nodeId());
+    NodeId from = Objects.requireNonNull(serving.getLast().nodeId());
     return new Takeover(from, Takeover.Cause.UPDATE, "", order);
   }
 

@@ -32,7 +32,7 @@ final class RolloutLog {
       return last.outcome() == Outcome.UNDER_WAY ? service : replaceLast(service, last.resumed());
     }
     List<SpecRevision> history = service.history();
-    long from = history.isEmpty() ? 0 : history.get(0).version();
+    long from = history.isEmpty() ? 0 : history.getFirst().version();
     boolean failed = last != null && last.outcome() == Outcome.FAILED;
     Kind kind = !rollback ? Kind.UPDATE : failed ? Kind.AUTOMATIC_ROLLBACK : Kind.ROLLBACK;
     List<RolloutRecord> records = new ArrayList<>();
@@ -110,7 +110,7 @@ final class RolloutLog {
   }
 
   private static @Nullable RolloutRecord last(Service service) {
-    return service.rollouts().isEmpty() ? null : service.rollouts().get(0);
+    return service.rollouts().isEmpty() ? null : service.rollouts().getFirst();
   }
 
   private static Service replaceLast(Service service, RolloutRecord record) {

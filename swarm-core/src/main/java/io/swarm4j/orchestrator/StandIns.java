@@ -49,7 +49,10 @@ final class StandIns {
       return List.of();
     }
     Task kept =
-        inReach.stream().filter(task -> task.status().isReady()).findFirst().orElse(inReach.get(0));
+        inReach.stream()
+            .filter(task -> task.status().isReady())
+            .findFirst()
+            .orElse(inReach.getFirst());
     return slot.stream()
         .filter(task -> !task.id().equals(kept.id()))
         .filter(task ->

@@ -106,7 +106,7 @@ public final class Takeovers {
    * @param slot all tasks of the slot; must not be empty
    */
   public static Task last(List<Task> slot) {
-    Task last = slot.get(0);
+    Task last = slot.getFirst();
     for (Task task : slot) {
       if (OLDEST_FIRST.compare(task, last) >= 0) {
         last = task; // If two tasks are equally old, chooses the task that comes later in the list.
@@ -172,7 +172,7 @@ public final class Takeovers {
     }
     if (!runsBeside(tx, next, takeover)
         && (takeover.isMove() || Dependencies.unmet(tx, next) != null)) {
-      prepared.computeIfAbsent(next.serviceId(), any -> new LinkedHashSet<>()).add(next.id());
+      prepared.computeIfAbsent(next.serviceId(), _ -> new LinkedHashSet<>()).add(next.id());
     } else {
       takeOver(tx, takeover, earlier);
     }
@@ -196,7 +196,7 @@ public final class Takeovers {
   private boolean delay(Transaction tx, Task next, Takeover takeover, List<Task> earlier) {
     boolean waits = restarting.delays(tx, takeover, earlier);
     if (waits) {
-      delayed.computeIfAbsent(next.serviceId(), any -> new LinkedHashSet<>()).add(next.id());
+      delayed.computeIfAbsent(next.serviceId(), _ -> new LinkedHashSet<>()).add(next.id());
     }
     return waits;
   }
@@ -317,7 +317,7 @@ public final class Takeovers {
       }
       Optional<Dependency> awaited =
           unmet.computeIfAbsent(
-              next.specVersion(), any -> Optional.ofNullable(Dependencies.unmet(tx, next)));
+              next.specVersion(), _ -> Optional.ofNullable(Dependencies.unmet(tx, next)));
       recordWaitReason(tx, next, awaited.map(Dependencies::text).orElse(""));
       if (awaited.isEmpty() && (spare > 0 || !takeover.isMove())) {
         takeOver(tx, takeover, predecessors(tx, next));

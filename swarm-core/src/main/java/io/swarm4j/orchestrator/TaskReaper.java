@@ -151,7 +151,7 @@ public final class TaskReaper implements Reconciler {
 
   private void reap(Transaction tx, Slot slot) {
     List<Task> tasks = tx.tasksIn(slot.service(), slot.key());
-    if (tasks.size() == 1 && tasks.get(0).desiredState() != TaskState.REMOVE) {
+    if (tasks.size() == 1 && tasks.getFirst().desiredState() != TaskState.REMOVE) {
       return;
     }
     Service service = tx.service(slot.service());
@@ -164,7 +164,7 @@ public final class TaskReaper implements Reconciler {
         LanClaims.keep(tx, task);
         tx.delete(task.id());
       } else if (!job || task.state() != TaskState.COMPLETE) {
-        runs.computeIfAbsent(task.iteration(), run -> new ArrayList<>()).add(task);
+        runs.computeIfAbsent(task.iteration(), _ -> new ArrayList<>()).add(task);
       }
     }
     int limit = limit(tx, service);

@@ -73,7 +73,7 @@ final class TaskWrites {
   static Task release(Transaction tx, Task task) {
     List<Task> holders = FenceGate.holdersBefore(tx, task);
     if (!holders.isEmpty()) {
-      Reason held = new Reason.AwaitingPredecessor(holders.get(0).id());
+      Reason held = new Reason.AwaitingPredecessor(holders.getFirst().id());
       return tx.put(task.withStatus(task.status().because(held, "")));
     }
     ServiceSpec spec = tx.specOf(task);

@@ -572,7 +572,10 @@ public final class Updater implements Reconciler {
             .toList();
     return notes.isEmpty()
         ? ""
-        : ", but for " + notes.size() + (notes.size() == 1 ? " task " : " tasks ") + notes.get(0);
+        : ", but for "
+            + notes.size()
+            + (notes.size() == 1 ? " task " : " tasks ")
+            + notes.getFirst();
   }
 
   private static void pause(Transaction tx, Service service, State state, String message) {

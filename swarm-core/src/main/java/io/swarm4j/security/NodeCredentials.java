@@ -21,7 +21,7 @@ public record NodeCredentials(PrivateKey key, List<X509Certificate> chain, Trust
 
   /** Returns the node's own certificate, which is the first in the chain. */
   public X509Certificate certificate() {
-    return chain.get(0);
+    return chain.getFirst();
   }
 
   /** Returns the node's id, role and swarm, as stated in its certificate. */

@@ -36,7 +36,7 @@ public record Trust(List<X509Certificate> roots) {
    */
   public NodeIdentity identify(List<X509Certificate> chain, Instant at) {
     verify(chain, at);
-    return NodeIdentity.of(chain.get(0));
+    return NodeIdentity.of(chain.getFirst());
   }
 
   /**
@@ -69,7 +69,7 @@ public record Trust(List<X509Certificate> roots) {
         throw new SwarmException("certificates cannot be verified", unfit);
       }
     }
-    throw new PermissionDeniedException(explain(chain.get(0), refused, at), refused);
+    throw new PermissionDeniedException(explain(chain.getFirst(), refused, at), refused);
   }
 
   private PKIXParameters rules(Instant at) {

@@ -167,7 +167,7 @@ final class CallsStory extends Story {
     // The fault starts just after the request has been sent, so that the response is lost.
     plan.during(at.plusNanos(1_000), end, InjectedFault.deafness(deaf));
 
-    act(at.plusMillis(10), others.get(0), Action.REMOVE_ORDER);
+    act(at.plusMillis(10), others.getFirst(), Action.REMOVE_ORDER);
     for (Action action : List.of(Action.CALL, Action.ADD_LINE, Action.WATCH)) {
       act(at.plusMillis(100 + chance.nextInt(100)), deaf, action);
     }
@@ -176,7 +176,7 @@ final class CallsStory extends Story {
     }
     burst(at.plusSeconds(3));
     if (chance.withProbability(0.8)) {
-      snapshot(at.plusSeconds(8), others.get(0));
+      snapshot(at.plusSeconds(8), others.getFirst());
     }
     if (chance.withProbability(0.6)) {
       others.forEach(

@@ -85,7 +85,7 @@ final class ClientPrograms {
       if (!crashes) {
         cluster
             .supervision()
-            .onStart((machine, task) ->
+            .onStart((_, task) ->
                 checks.started(
                     task.context().env(),
                     task.exit().thenApply(exit -> exit.code() == 0 && !task.wasAskedToStop())));

@@ -144,7 +144,8 @@ final class ConvergenceStory extends Story {
     tasks.sort(Comparator.comparingLong(Task::generation).reversed());
     if (tasks.size() > 2
         && tasks.subList(1, 3).stream().allMatch(TaskEnds::isOwnFailure)
-        && NODES.stream().anyMatch(node -> cluster.runtime(node).isRunning(tasks.get(0).id()))) {
+        && NODES.stream()
+            .anyMatch(node -> cluster.runtime(node).isRunning(tasks.getFirst().id()))) {
       cluster.supervision().failNow(CRASHES, "service flaky has converged after two crashes");
     }
   }

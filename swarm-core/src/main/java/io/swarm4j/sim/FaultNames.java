@@ -56,7 +56,7 @@ final class FaultNames {
     List<Task> tasks =
         found.size() != 1
             ? List.of()
-            : view.tasksOf(found.get(0).id()).stream()
+            : view.tasksOf(found.getFirst().id()).stream()
                 .filter(task -> !isSlot || isIn(task, plain.substring(dot + 1)))
                 .toList();
     record(

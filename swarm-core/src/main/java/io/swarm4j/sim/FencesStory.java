@@ -58,7 +58,7 @@ final class FencesStory extends Story {
   }
 
   private void write() {
-    plan.at(at, "begin without backups", c -> backups.clear());
+    plan.at(at, "begin without backups", _ -> backups.clear());
     changeFailover(plan, chance, at);
     create(fenced("shards", "stubborn", Duration.ZERO).withReplicas(MACHINES.size()));
     create(fenced("ledger", "web", Duration.ofSeconds(20)).withReplicas(2));
@@ -147,7 +147,7 @@ final class FencesStory extends Story {
         .limit(age + 1L)
         .takeWhile(
             backup -> backup.revision() > 0 && now.revision() > 0 && hasSameSetup(backup, now))
-        .reduce((newer, older) -> older)
+        .reduce((_, older) -> older)
         .ifPresent(cluster.power()::restore);
   }
 
@@ -203,7 +203,7 @@ final class FencesStory extends Story {
     return InjectedFault.of(
         "copy the disk of " + name,
         on(name, (cluster, machine) -> originals.add(cluster.power().copy(machine))),
-        cluster -> {
+        _ -> {
           originals.forEach(Runnable::run);
           originals.clear();
         });
@@ -221,7 +221,7 @@ final class FencesStory extends Story {
         on(name, (cluster, machine) -> removals.add(cluster.submit(tx -> remove(tx, machine.id)))),
         cluster -> {
           removals.forEach(removal ->
-              removal.whenCompleteAsync((id, failure) -> replace(cluster, name), cluster.users()));
+              removal.whenCompleteAsync((_, _) -> replace(cluster, name), cluster.users()));
           removals.clear();
         });
   }

@@ -101,7 +101,7 @@ final class FencingInvariants {
     if (before != null && before >= task.generation()) {
       breach.accept(RISING_TOKENS, start + " with token " + task.generation() + " after " + before);
     }
-    List<Holder> earlier = holders.computeIfAbsent(slot, key -> new ArrayList<>());
+    List<Holder> earlier = holders.computeIfAbsent(slot, _ -> new ArrayList<>());
     earlier.removeIf(holder -> !holder.container().isRunning());
     for (Holder other : earlier) {
       if (isAtWork(other.container())) {

@@ -97,7 +97,7 @@ final class HeldReleasesAreWhole implements Invariant {
       Service job = commit.after().in(service.scope()).serviceNamed(name);
       if (job != null && isCounted(job)) {
         Map<ServiceId, Integer> runs =
-            earlierRuns.computeIfAbsent(service.id(), id -> new HashMap<>());
+            earlierRuns.computeIfAbsent(service.id(), _ -> new HashMap<>());
         boolean added = runs.putIfAbsent(job.id(), runs(commit.before().service(job.id()))) == null;
         boolean again =
             earlier != null

@@ -86,7 +86,7 @@ final class HistoryIsLimited implements Invariant {
         return true;
       }
       if (!service.spec().mode().isJob() || task.state() != TaskState.COMPLETE) {
-        Run run = runs.computeIfAbsent(task.iteration(), any -> new Run());
+        Run run = runs.computeIfAbsent(task.iteration(), _ -> new Run());
         run.all++;
         run.ended += isOver ? 1 : 0;
         run.attempts += isOver && attempts > 0 && isAttempt(service, task) ? 1 : 0;

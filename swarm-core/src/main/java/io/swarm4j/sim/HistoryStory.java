@@ -85,7 +85,7 @@ final class HistoryStory extends Story {
     long seed = chance.nextLong();
     plan.at(
         Duration.ZERO, "clients overwrite " + kinds, c -> new Clients(c, kinds, seed).run(length));
-    plan.at(length, "their history is checked", c -> {});
+    plan.at(length, "their history is checked", _ -> {});
   }
 
   /**
@@ -207,7 +207,7 @@ final class HistoryStory extends Story {
       connections.values().forEach(RegisterClient::close);
       List<String> violations = workload.violations();
       if (!violations.isEmpty()) {
-        cluster.supervision().failNow(INVARIANT, violations.get(0));
+        cluster.supervision().failNow(INVARIANT, violations.getFirst());
       }
     }
   }

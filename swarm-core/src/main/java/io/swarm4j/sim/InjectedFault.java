@@ -43,7 +43,7 @@ public final class InjectedFault {
    * @param begin the action that begins the fault
    */
   public static InjectedFault of(String text, Consumer<SimulatedCluster> begin) {
-    return new InjectedFault(text, begin, cluster -> {});
+    return new InjectedFault(text, begin, _ -> {});
   }
 
   /**
@@ -136,7 +136,7 @@ public final class InjectedFault {
         machine,
         "gets the name " + hostname,
         (c, name) -> c.machine(name).hostname = hostname,
-        (c, name) -> {});
+        (_, _) -> {});
   }
 
   /**

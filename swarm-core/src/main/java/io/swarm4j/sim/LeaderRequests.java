@@ -77,7 +77,7 @@ final class LeaderRequests {
                             + " effect before you repeat it"));
               }
             });
-    var _ = result.whenComplete((value, failure) -> look.cancel());
+    var _ = result.whenComplete((_, _) -> look.cancel());
   }
 
   <T> CompletionStage<T> submit(Function<Transaction, T> request) {

@@ -250,7 +250,7 @@ final class MachinePower {
     machine.startsAgain = false;
     agent
         .prepareRestart(wait)
-        .whenComplete((done, refusal) ->
+        .whenComplete((_, refusal) ->
             cluster
                 .users()
                 .execute(() -> {

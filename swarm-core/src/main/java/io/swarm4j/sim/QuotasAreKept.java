@@ -48,7 +48,7 @@ final class QuotasAreKept implements Invariant {
           && !task.scope().isEmpty()
           && isPlaced(task)
           && !isPlaced(commit.before().task(task.id()))) {
-        placed.computeIfAbsent(task.scope(), any -> new ArrayList<>()).add(task);
+        placed.computeIfAbsent(task.scope(), _ -> new ArrayList<>()).add(task);
       }
     }
     placed.forEach((scope, tasks) -> {

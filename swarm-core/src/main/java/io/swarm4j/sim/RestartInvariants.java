@@ -58,7 +58,7 @@ final class RestartInvariants {
   }
 
   private List<Writer> writersOf(ServiceSpec spec, Task task) {
-    return writers.computeIfAbsent(spec.name() + "." + task.slot(), any -> new ArrayList<>());
+    return writers.computeIfAbsent(spec.name() + "." + task.slot(), _ -> new ArrayList<>());
   }
 
   private void starting(String machine, SimulatedContainer container) {
@@ -129,7 +129,7 @@ final class RestartInvariants {
     if (earlier.isEmpty()) {
       return;
     }
-    Writer last = earlier.get(earlier.size() - 1);
+    Writer last = earlier.getLast();
     NodeId home = cluster.node(last.machine());
     Task known = commit.before().task(last.task().id());
     boolean isReported = known == null || known.status().container() != null;

@@ -42,7 +42,7 @@ final class RollbacksLeadToWhatWorked implements Invariant {
 
   private void changed(@Nullable Service before, Service after, Consumer<String> breach) {
     Set<Object> good =
-        worked.computeIfAbsent(after.id(), id -> new HashSet<>(Set.of(release(after.spec()))));
+        worked.computeIfAbsent(after.id(), _ -> new HashSet<>(Set.of(release(after.spec()))));
     if (before == null) {
       return;
     }

@@ -110,7 +110,7 @@ final class SimulatedBalancers {
 
   private void broadcast() {
     broadcastPlanned = false;
-    balancers.forEach((machine, balancer) -> {
+    balancers.forEach((_, balancer) -> {
       if (balancer.inTouch && balancer.seen.revision() < newest.revision()) {
         balancer.seen = newest;
       }

@@ -422,7 +422,7 @@ public final class SimulatedCluster implements AutoCloseable {
     machines.identify(machine, ids.node());
     note("machine " + name + " is added");
     return submit(tx -> tx.put(newNode(machine, labels)).id())
-        .whenComplete((node, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure == null) {
             power.startNode(machine);
           } else {
@@ -453,7 +453,7 @@ public final class SimulatedCluster implements AutoCloseable {
               }
               return name;
             })
-        .whenComplete((done, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure == null) {
             users.execute(() -> forget(name));
           }

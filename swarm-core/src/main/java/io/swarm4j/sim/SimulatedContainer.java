@@ -223,7 +223,7 @@ class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser, Ta
     if (started == null) {
       started =
           prepare()
-              .thenCompose(done -> after(behaviour.startDelay(), this::finishStart))
+              .thenCompose(_ -> after(behaviour.startDelay(), this::finishStart))
               .toCompletableFuture();
     }
     return started;
@@ -430,7 +430,7 @@ class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser, Ta
   @Override
   public AutoCloseable logs(LogOptions options, LogSink sink) {
     if (options.follow()) {
-      exit().whenComplete((done, failure) -> sink.end());
+      exit().whenComplete((_, _) -> sink.end());
     } else {
       sink.end();
     }

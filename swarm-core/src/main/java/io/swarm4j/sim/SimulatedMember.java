@@ -305,8 +305,8 @@ final class SimulatedMember implements Formation.Member {
               becomeVoter.run();
               startManager();
             })
-        .thenCompose(voter -> step(() -> disk = disk.in(Phase.FORMING)))
-        .whenComplete((done, failure) -> {
+        .thenCompose(_ -> step(() -> disk = disk.in(Phase.FORMING)))
+        .whenComplete((_, failure) -> {
           if (failure != null) {
             empty();
           }

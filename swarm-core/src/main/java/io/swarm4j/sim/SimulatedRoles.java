@@ -102,7 +102,7 @@ final class SimulatedRoles {
       cluster.note(machine.name + " is a worker");
     }
     if (shallManage(machine)) {
-      cluster.submit(tx -> announce(tx, machine)).thenAccept(done -> enter(machine));
+      cluster.submit(tx -> announce(tx, machine)).thenAccept(_ -> enter(machine));
     }
   }
 

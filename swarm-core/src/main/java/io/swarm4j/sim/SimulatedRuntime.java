@@ -49,7 +49,7 @@ public final class SimulatedRuntime implements Runtime {
           List.of());
   private Duration extraDelay = Duration.ZERO;
   private double failures;
-  private Consumer<SimulatedContainer> starts = task -> {};
+  private Consumer<SimulatedContainer> starts = _ -> {};
   private @Nullable SimulatedDisk disk;
   private boolean closed;
   private boolean poweredOff;

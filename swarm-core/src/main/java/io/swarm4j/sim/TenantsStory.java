@@ -71,7 +71,7 @@ final class TenantsStory extends Story {
           tx.scopes().forEach(scope -> tx.put(scope.withQuota(ScopeQuota.NONE)));
           return true;
         })
-        .whenComplete((done, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure != null) {
             cluster.users().schedule(Duration.ofSeconds(5), () -> liftQuotas(cluster));
           }
@@ -210,7 +210,7 @@ final class TenantsStory extends Story {
   private void ask(String scope, String name, String what, BiConsumer<Transaction, Service> work) {
     request(
         what + " " + scope + "/" + name,
-        (cluster, whole) -> {
+        (_, whole) -> {
           Service service = whole.in(scope).serviceNamed(name);
           if (service != null) {
             work.accept(whole.in(scope), service);

@@ -272,7 +272,7 @@ public final class Users {
           request.accept(tx);
           return what;
         })
-        .whenComplete((done, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure != null) {
             cluster.note("users: " + what + " failed: " + failure.getMessage());
           }

@@ -122,7 +122,7 @@ final class WritersStory extends Story {
     }
     perhapsElect();
     pass(175, 180);
-    update("database", "restore the spec", spec -> DATABASE);
+    update("database", "restore the spec", _ -> DATABASE);
     pass(130, 135);
   }
 

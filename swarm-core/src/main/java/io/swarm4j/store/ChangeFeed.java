@@ -135,7 +135,7 @@ public final class ChangeFeed implements AutoCloseable {
   public AutoCloseable watch(
       long after, Predicate<Change> filter, Executor executor, Listener listener) {
     if (source != null) {
-      return source.watch(after, all -> true, executor, Confinement.of(listener, filter, scope));
+      return source.watch(after, _ -> true, executor, Confinement.of(listener, filter, scope));
     }
     Watch watch = new Watch(after, filter, executor, listener);
     synchronized (lock) {
@@ -162,9 +162,9 @@ public final class ChangeFeed implements AutoCloseable {
    */
   public AutoCloseable follow(long after, Executor executor, Listener listener) {
     if (source != null) {
-      return source.follow(after, executor, Confinement.of(listener, all -> true, scope));
+      return source.follow(after, executor, Confinement.of(listener, _ -> true, scope));
     }
-    Watch watch = new Watch(after, change -> true, executor, listener);
+    Watch watch = new Watch(after, _ -> true, executor, listener);
     synchronized (lock) {
       watches.add(watch);
     }

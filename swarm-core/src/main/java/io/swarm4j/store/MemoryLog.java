@@ -43,7 +43,7 @@ public final class MemoryLog implements Log {
 
   /** Creates a log for a single manager. */
   public static MemoryLog single() {
-    return group(1).get(0);
+    return group(1).getFirst();
   }
 
   /** Creates a log for a single manager that starts with the given state. */
@@ -119,7 +119,7 @@ public final class MemoryLog implements Log {
         if (old != null) {
           old.leadershipLost();
         }
-        group.leading = group.members.isEmpty() ? null : group.members.get(0);
+        group.leading = group.members.isEmpty() ? null : group.members.getFirst();
         Replica next = group.leading == null ? null : group.leading.replica;
         if (next != null) {
           group.beginTerm();

@@ -125,7 +125,7 @@ final class ObjectTables {
   /** Returns the objects of one kind in all scopes. Tasks and the cluster object are not found. */
   List<StoreObject> all(StoredKind kind) {
     List<StoreObject> all = new ArrayList<>(table(kind).size());
-    table(kind).forEach((id, object) -> all.add(object));
+    table(kind).forEach((_, object) -> all.add(object));
     return kind == StoredKind.RECORD ? ComputedList.concat(all, records.receipts().all()) : all;
   }
 

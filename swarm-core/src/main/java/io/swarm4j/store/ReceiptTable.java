@@ -78,7 +78,7 @@ final class ReceiptTable {
 
   /** Returns all receipts in a list that unpacks each one when it is requested. */
   List<StoredRecord> all() {
-    return among(ids(), id -> true);
+    return among(ids(), _ -> true);
   }
 
   /**

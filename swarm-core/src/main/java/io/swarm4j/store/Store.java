@@ -185,7 +185,7 @@ public final class Store implements AutoCloseable {
     inFlight.add(pending);
     head = result;
     propose(entry)
-        .whenComplete((done, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure != null) {
             onLoop(() -> onProposalFailed(pending, failure));
           }

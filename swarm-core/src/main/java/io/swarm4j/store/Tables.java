@@ -66,7 +66,7 @@ record Tables(
   @Override
   public List<Task> all() {
     List<Task> found = new ArrayList<>(tasks.size());
-    tasks.forEach((id, task) -> found.add(task));
+    tasks.forEach((_, task) -> found.add(task));
     return found;
   }
 
@@ -75,7 +75,7 @@ record Tables(
     PersistentMap<SlotKey, List<TaskId>> ofService = slots.get(service);
     List<Task> found = new ArrayList<>(ofService == null ? 0 : ofService.size());
     if (ofService != null) {
-      ofService.forEach((slot, ids) -> addTasks(ids, found));
+      ofService.forEach((_, ids) -> addTasks(ids, found));
     }
     return found;
   }

@@ -41,7 +41,7 @@ final class TaskTable implements TaskIndex {
   @Override
   public List<Task> all() {
     List<Task> found = new ArrayList<>(size());
-    freeze().tasks().forEach((id, task) -> found.add(task));
+    freeze().tasks().forEach((_, task) -> found.add(task));
     return found;
   }
 
@@ -112,7 +112,7 @@ final class TaskTable implements TaskIndex {
   @Override
   public List<Task> of(ServiceId service) {
     List<Task> found = new ArrayList<>();
-    flushSlots(service).forEach((slot, ids) -> ids.forEach(id -> found.add(existing(id))));
+    flushSlots(service).forEach((_, ids) -> ids.forEach(id -> found.add(existing(id))));
     return found;
   }
 

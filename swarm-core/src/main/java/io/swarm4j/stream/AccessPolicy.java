@@ -18,7 +18,7 @@ public interface AccessPolicy {
    * The default policy, which allows every attempt. Access control is then left to the code that
    * calls the swarm.
    */
-  AccessPolicy OPEN = access -> Optional.empty();
+  AccessPolicy OPEN = _ -> Optional.empty();
 
   /** Returns the reason for denying the attempt, or an empty optional to allow it. */
   Optional<String> refusal(Access access);

@@ -38,7 +38,7 @@ final class LogFeed {
    */
   private static final int LINE_BYTES = 80;
 
-  private static final NodeStreams.Stream NONE = part -> {};
+  private static final NodeStreams.Stream NONE = _ -> {};
 
   final LogEntry.Origin origin;
   final LogMerge<LogFeed>.Input input;

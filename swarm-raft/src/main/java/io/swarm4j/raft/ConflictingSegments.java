@@ -31,8 +31,7 @@ final class ConflictingSegments {
 
   /** Examines the next entry of the log. */
   void add(LogSegmentPath segment, LogEntryProto entry) {
-    boolean beginsSegment =
-        segments.isEmpty() || !segments.get(segments.size() - 1).equals(segment);
+    boolean beginsSegment = segments.isEmpty() || !segments.getLast().equals(segment);
     if (beginsSegment) {
       segments.add(segment);
     }

@@ -17,7 +17,7 @@ public class JvmNetwork {
 
   /** Creates a network without members. */
   public JvmNetwork() {
-    this((from, to) -> true);
+    this((_, _) -> true);
   }
 
   /**

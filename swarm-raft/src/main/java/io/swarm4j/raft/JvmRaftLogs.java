@@ -39,7 +39,7 @@ public final class JvmRaftLogs implements ReplicatedLogs {
 
   @Override
   public List<RaftLog> of(Path directory, List<String> managers, Time time) {
-    return of(directory, managers, time, (from, to) -> true);
+    return of(directory, managers, time, (_, _) -> true);
   }
 
   @Override

@@ -155,7 +155,7 @@ record LogFiles(
     OpenSegment torn = end.torn();
     if (torn != null && torn.nextIndex() <= committed) {
       throw DamageErrors.of(
-          segments.get(segments.size() - 1).getPath(),
+          segments.getLast().getPath(),
           new IOException("entry " + torn.nextIndex() + " was confirmed, but cannot be read"));
     }
   }
@@ -164,7 +164,7 @@ record LogFiles(
   boolean completeTruncation(Path group) throws IOException {
     String name = end.shortenedName();
     if (name != null) {
-      Path newest = segments.get(segments.size() - 1).getPath();
+      Path newest = segments.getLast().getPath();
       Files.move(newest, newest.resolveSibling(name), StandardCopyOption.ATOMIC_MOVE);
       DirectorySync.sync(group.resolve(ENTRIES));
     }
@@ -183,7 +183,7 @@ record LogFiles(
       long[] bounds = bounds(segments.get(i));
       long next = bounds(segments.get(i + 1))[0];
       long last =
-          bounds.length == 1 ? readOpen(segments.get(i), entry -> {}).nextIndex() - 1 : bounds[1];
+          bounds.length == 1 ? readOpen(segments.get(i), _ -> {}).nextIndex() - 1 : bounds[1];
       if (Math.max(last, next - 1) <= lastEntryOf(snapshot).getIndex()
           && (bounds.length == 1 || next != last + 1)) {
         replaced = i + 1;
@@ -214,11 +214,11 @@ record LogFiles(
     if (snapshot == null || segments.isEmpty() || end.index() > lastEntryOf(snapshot).getIndex()) {
       return false;
     }
-    LogSegmentPath newest = segments.get(segments.size() - 1);
+    LogSegmentPath newest = segments.getLast();
     if (bounds(newest).length > 1) {
       return false;
     }
-    long next = readOpen(newest, entry -> {}).nextIndex();
+    long next = readOpen(newest, _ -> {}).nextIndex();
     return next > bounds(newest)[0] && next <= end.index();
   }
 
@@ -266,7 +266,7 @@ record LogFiles(
         last = bounds[0] + readClosed(segment, entry -> entries.accept(segment, entry)) - 1;
         if (last < bounds[1]) {
           if (last < bounds[0]
-              || !segment.equals(segments.get(segments.size() - 1))
+              || !segment.equals(segments.getLast())
               || !LogTruncation.beganAt(group, last + 1)) {
             throw DamageErrors.of(segment.getPath(), new IOException("it ends with entry " + last));
           }

@@ -54,11 +54,11 @@ final class MemberResolver extends NameResolverProvider {
    */
   static Runnable use(String group, String owner, AddressBook addresses) {
     Book book = new Book(owner, addresses);
-    INSTANCE.books.computeIfAbsent(group, first -> new CopyOnWriteArrayList<>()).add(book);
+    INSTANCE.books.computeIfAbsent(group, _ -> new CopyOnWriteArrayList<>()).add(book);
     return () ->
         INSTANCE.books.computeIfPresent(
             group,
-            (same, present) -> {
+            (_, present) -> {
               present.remove(book);
               return present.isEmpty() ? null : present;
             });

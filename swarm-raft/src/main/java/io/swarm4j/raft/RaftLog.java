@@ -238,7 +238,7 @@ public final class RaftLog implements ReplicatedLog {
   private void stepDown() {
     node()
         .transferLeadership(null)
-        .whenComplete((done, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure != null) {
             LOG.debug("this manager could not step down as leader: {}", failure.getMessage());
           }
@@ -354,7 +354,7 @@ public final class RaftLog implements ReplicatedLog {
     }
     // Starts the change on a new thread. This callback may run on the Ratis thread that completed
     // the previous change, and that thread still holds Ratis's locks.
-    before.whenComplete((over, any) -> {
+    before.whenComplete((_, _) -> {
       if (!ThreadStarts.tryStart(changes.newThread(() -> begin(plan, change)))) {
         change.completeExceptionally(
             new UnavailableException(
@@ -369,7 +369,7 @@ public final class RaftLog implements ReplicatedLog {
     try {
       node()
           .change(plan.apply(node().members()))
-          .whenComplete((done, failure) -> {
+          .whenComplete((_, failure) -> {
             if (failure == null) {
               change.complete(null);
             } else {

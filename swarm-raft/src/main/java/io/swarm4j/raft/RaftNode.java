@@ -206,7 +206,7 @@ final class RaftNode implements AutoCloseable {
           RaftServer.newBuilder()
               .setServerId(RaftPeerId.valueOf(options.id()))
               .setGroup(RaftGroup.valueOf(group, founders.stream().map(this::peer).toList()))
-              .setStateMachineRegistry(member -> {
+              .setStateMachineRegistry(_ -> {
                 RatisSettings.ofMember(properties, options.timing());
                 return stateMachine;
               })
@@ -587,10 +587,10 @@ final class RaftNode implements AutoCloseable {
     long term = appliedTerm();
     QuorumCheck.Round round = check.begin();
     return submit(Message.EMPTY, RaftClientRequest.readRequestType())
-        .whenComplete((reply, failure) ->
+        .whenComplete((_, failure) ->
             lagging =
                 failure != null && Failures.cause(failure).getCause() instanceof ReadException)
-        .thenCompose(reply -> appliedTerm() == term ? round.confirm(term) : read());
+        .thenCompose(_ -> appliedTerm() == term ? round.confirm(term) : read());
   }
 
   Appenders appenders() {
@@ -646,7 +646,7 @@ final class RaftNode implements AutoCloseable {
     SetConfigurationRequest request =
         new SetConfigurationRequest(
             client, RaftPeerId.valueOf(options.id()), group, calls.incrementAndGet(), arguments);
-    return callRatis(() -> started().setConfigurationAsync(request)).thenApply(reply -> null);
+    return callRatis(() -> started().setConfigurationAsync(request)).thenApply(_ -> null);
   }
 
   /**
@@ -661,7 +661,7 @@ final class RaftNode implements AutoCloseable {
             .findFirst()
             .orElseThrow();
     return transferLeadership(successor)
-        .thenCompose(done ->
+        .thenCompose(_ ->
             CompletableFuture.failedFuture(
                 new UnavailableException(
                     "manager "
@@ -680,7 +680,7 @@ final class RaftNode implements AutoCloseable {
             calls.incrementAndGet(),
             member == null ? null : RaftPeerId.valueOf(member),
             TIMEOUT_MILLIS);
-    return callRatis(() -> started().transferLeadershipAsync(request)).thenApply(reply -> null);
+    return callRatis(() -> started().transferLeadershipAsync(request)).thenApply(_ -> null);
   }
 
   /** Asks Ratis to delete the log entries that the newest snapshot covers. */
@@ -693,7 +693,7 @@ final class RaftNode implements AutoCloseable {
             calls.incrementAndGet(),
             TIMEOUT_MILLIS);
     callRatis(() -> started().snapshotManagementAsync(request))
-        .whenComplete((reply, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure != null) {
             LOG.info("the log was not compacted: {}", failure.getMessage());
           } else {

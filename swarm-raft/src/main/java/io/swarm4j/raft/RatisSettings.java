@@ -207,7 +207,7 @@ final class RatisSettings {
     } else if (transport instanceof RaftTransport.Tcp tcp) {
       parameters.put(Appenders.PARAMETER, appenders, Appenders.class);
       RaftTls tls = tcp.tls();
-      GrpcServices.Customizer authenticator = (builder, types) -> builder;
+      GrpcServices.Customizer authenticator = (builder, _) -> builder;
       if (tls != null) {
         GrpcConfigKeys.TLS.setConf(
             parameters,

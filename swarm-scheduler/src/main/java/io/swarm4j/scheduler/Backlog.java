@@ -271,7 +271,7 @@ final class Backlog implements ClusterModel.Listener {
   private void enqueue(WaitingTasks waiting) {
     if (!waiting.isQueued) {
       waiting.isQueued = true;
-      queues.computeIfAbsent(waiting.group.priority, any -> new ArrayDeque<>()).add(waiting);
+      queues.computeIfAbsent(waiting.group.priority, _ -> new ArrayDeque<>()).add(waiting);
     }
   }
 
@@ -373,10 +373,10 @@ final class Backlog implements ClusterModel.Listener {
    */
   void refused(Task task, NodeId node, TaskGroup group) {
     if (group.rules != null) {
-      held.computeIfAbsent(group, any -> new LinkedHashMap<>())
+      held.computeIfAbsent(group, _ -> new LinkedHashMap<>())
           .put(task.id(), new Held(task.id(), model().situationOf(group), tickets++));
     }
-    refused.computeIfAbsent(node, any -> new LinkedHashSet<>()).add(task.id());
+    refused.computeIfAbsent(node, _ -> new LinkedHashSet<>()).add(task.id());
   }
 
   private boolean forgetIfDone(WaitingTasks waiting) {

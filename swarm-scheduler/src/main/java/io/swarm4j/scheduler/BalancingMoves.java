@@ -122,7 +122,7 @@ public final class BalancingMoves {
         int slot = model.activeOn(task.id());
         Node node = slot < 0 ? null : model.nodes.nodeIn(slot);
         if (node != null && node.isSchedulable()) {
-          byNode.computeIfAbsent(slot, any -> new ArrayDeque<>()).add(task);
+          byNode.computeIfAbsent(slot, _ -> new ArrayDeque<>()).add(task);
         }
       }
     }

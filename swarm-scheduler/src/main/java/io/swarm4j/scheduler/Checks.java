@@ -190,7 +190,7 @@ final class Checks {
     }
     List<Integer> refusals = new ArrayList<>();
     askExtensions(group, slot, node, refusals::add);
-    return refusals.isEmpty() ? PASS : refusals.get(0);
+    return refusals.isEmpty() ? PASS : refusals.getFirst();
   }
 
   private static @Nullable Rule brokenRule(TaskGroup group, int slot) {

@@ -125,7 +125,7 @@ final class ClusterModel {
         case SchedulingState.WAITING -> {
           TaskGroup group = groupOf(task, state);
           if (group != null) {
-            waiting.computeIfAbsent(group, any -> new ArrayList<>()).add(task);
+            waiting.computeIfAbsent(group, _ -> new ArrayList<>()).add(task);
           }
         }
         case SchedulingState.BOUND -> bound.add(task);
@@ -155,9 +155,9 @@ final class ClusterModel {
     waiting.values().forEach(tasks -> tasks.sort(OLDEST_FIRST));
     List<List<Task>> groups = new ArrayList<>(waiting.values());
     groups.sort(
-        Comparator.comparing((List<Task> tasks) -> tasks.get(0).meta().createdAt())
-            .thenComparing(tasks -> tasks.get(0).serviceId())
-            .thenComparingLong(tasks -> tasks.get(0).specVersion()));
+        Comparator.comparing((List<Task> tasks) -> tasks.getFirst().meta().createdAt())
+            .thenComparing(tasks -> tasks.getFirst().serviceId())
+            .thenComparingLong(tasks -> tasks.getFirst().specVersion()));
     groups.forEach(tasks -> tasks.forEach(task -> taskChanged(null, task, state)));
   }
 
@@ -341,7 +341,7 @@ final class ClusterModel {
   }
 
   private Topology topology(String attribute) {
-    return topologies.computeIfAbsent(attribute, any -> new Topology(nodes, attribute));
+    return topologies.computeIfAbsent(attribute, _ -> new Topology(nodes, attribute));
   }
 
   /**
@@ -575,7 +575,7 @@ final class ClusterModel {
     public NodeSet.Shared nature(TaskGroup group) {
       NodeSet.Shared shared =
           natures.computeIfAbsent(
-              group.needs, any -> share(nodes.propertyChanges, slot -> checks.suits(group, slot)));
+              group.needs, _ -> share(nodes.propertyChanges, slot -> checks.suits(group, slot)));
       shared.users++;
       return shared;
     }
@@ -587,7 +587,7 @@ final class ClusterModel {
       NodeSet.Shared shared =
           rooms.computeIfAbsent(
               new Reservation(group.cpu, group.memory),
-              any ->
+              _ ->
                   share(
                       nodes.roomChanges,
                       slot -> nodes.freeCpu[slot] >= cpu && nodes.freeMemory[slot] >= memory));

@@ -11,7 +11,7 @@ import io.swarm4j.model.Node;
 public interface ClusterVolumes {
 
   /** The default, with which no node can mount any cluster volume. */
-  ClusterVolumes NONE = (mount, node) -> false;
+  ClusterVolumes NONE = (_, _) -> false;
 
   /**
    * Checks whether {@code node} can mount the cluster volume that {@code mount} refers to. The

@@ -70,7 +70,7 @@ final class Explainer {
     Refusals refusals = new Refusals(model.checks);
     Remedies remedies = new Remedies();
     for (Objections each : objections) {
-      refusals.count(each.findings().get(0).check(), each.nodes());
+      refusals.count(each.findings().getFirst().check(), each.nodes());
       remedies.add(each);
     }
     Reason.NoSuitableNode reason = refusals.reason();

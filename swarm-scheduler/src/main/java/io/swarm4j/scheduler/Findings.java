@@ -151,8 +151,8 @@ final class Findings {
           rule ->
               add(
                   rules
-                      .computeIfAbsent(rule, any -> new HashMap<>())
-                      .computeIfAbsent(rule.place(slot), any -> rule.finding(slot))));
+                      .computeIfAbsent(rule, _ -> new HashMap<>())
+                      .computeIfAbsent(rule.place(slot), _ -> rule.finding(slot))));
     }
     if (checks.isExtended(group)) {
       checks.askExtensions(
@@ -180,8 +180,8 @@ final class Findings {
   private void add(int check, Object cause, Supplier<Finding> finding) {
     add(
         others
-            .computeIfAbsent(check, any -> new HashMap<>())
-            .computeIfAbsent(cause, any -> finding.get()));
+            .computeIfAbsent(check, _ -> new HashMap<>())
+            .computeIfAbsent(cause, _ -> finding.get()));
   }
 
   private void availability(Node node) {

@@ -135,12 +135,12 @@ final class GenericPool {
         kind.held -= discrete.count();
       } else if (one instanceof Named named) {
         kind.heldNames.computeIfPresent(
-            named.value(), (name, uses) -> uses == 1 ? null : Integer.valueOf(uses - 1));
+            named.value(), (_, uses) -> uses == 1 ? null : Integer.valueOf(uses - 1));
       }
     }
   }
 
   private Kind kind(String name) {
-    return kinds.computeIfAbsent(name, any -> new Kind());
+    return kinds.computeIfAbsent(name, _ -> new Kind());
   }
 }

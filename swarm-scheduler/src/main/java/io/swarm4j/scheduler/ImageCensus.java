@@ -37,7 +37,7 @@ final class ImageCensus {
     }
     boolean wasMixed = isMixed();
     if (before != null) {
-      offers.computeIfPresent(offer(before), (offer, count) -> count == 1 ? null : count - 1);
+      offers.computeIfPresent(offer(before), (_, count) -> count == 1 ? null : count - 1);
     }
     if (now != null) {
       offers.merge(offer(now), 1, Integer::sum);
@@ -49,7 +49,7 @@ final class ImageCensus {
   boolean accepts(Needs needs, Node node, Predicate<Node> eligible) {
     return !isMixed()
         || best.computeIfAbsent(
-                needs, any -> ImageSupport.best(nodes.values(), eligible, needs.image()))
+                needs, _ -> ImageSupport.best(nodes.values(), eligible, needs.image()))
             .isMetBy(node, needs.image());
   }
 

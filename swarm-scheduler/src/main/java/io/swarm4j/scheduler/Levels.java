@@ -40,7 +40,7 @@ final class Levels {
     }
     long[] set = sets[level];
     if (set == null) {
-      set = spare.isEmpty() ? new long[words] : spare.remove(spare.size() - 1);
+      set = spare.isEmpty() ? new long[words] : spare.removeLast();
       sets[level] = set;
       Bits.set(inUse, level, true);
       used++;

@@ -79,7 +79,7 @@ public final class PlacementEngine {
       Task task = tasks.get(i);
       TaskGroup group = groupOf(task, state);
       if (task.nodeId() == null) {
-        groups.computeIfAbsent(group, any -> new ArrayList<>()).add(i);
+        groups.computeIfAbsent(group, _ -> new ArrayList<>()).add(i);
       } else {
         decisions[i] = confirm(task, group, task.nodeId());
       }

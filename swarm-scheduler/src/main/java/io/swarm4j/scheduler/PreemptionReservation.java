@@ -54,7 +54,7 @@ final class PreemptionReservation {
     }
     Set<TaskId> there = ending.get(id);
     if (holdsNode && Preemption.hasMadeRoom(task)) {
-      ending.computeIfAbsent(id, any -> new HashSet<>()).add(task.id());
+      ending.computeIfAbsent(id, _ -> new HashSet<>()).add(task.id());
       show(id, state);
     } else if (!holdsNode && there != null && there.remove(task.id()) && there.isEmpty()) {
       ending.remove(id);

@@ -67,7 +67,7 @@ final class QuotaGate {
   }
 
   private void note(Task task) {
-    waiting.computeIfAbsent(task.scope(), any -> new LinkedHashSet<>()).add(task.id());
+    waiting.computeIfAbsent(task.scope(), _ -> new LinkedHashSet<>()).add(task.id());
   }
 
   /**
@@ -89,7 +89,7 @@ final class QuotaGate {
           && change.after() instanceof Task after
           && after.meta().version() == turn
           && !after.holdsNode()) {
-        justEnded.computeIfAbsent(name, any -> new ArrayList<>()).add(before);
+        justEnded.computeIfAbsent(name, _ -> new ArrayList<>()).add(before);
       }
       if (change.latest() instanceof Node) {
         changed.addAll(waiting.keySet());

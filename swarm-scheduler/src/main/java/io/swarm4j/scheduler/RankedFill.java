@@ -117,7 +117,7 @@ final class RankedFill implements NodeSelector {
     }
 
     Branch child(int value, boolean leaf) {
-      return children.computeIfAbsent(value, any -> new Branch(leaf));
+      return children.computeIfAbsent(value, _ -> new Branch(leaf));
     }
 
     boolean isEmpty() {

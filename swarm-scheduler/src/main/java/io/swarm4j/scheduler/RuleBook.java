@@ -66,11 +66,11 @@ final class RuleBook {
   void add(TaskGroup group) {
     String name = nameOf(group);
     ServiceUsage before = service(name);
-    named.computeIfAbsent(name, any -> new ArrayList<>(1)).add(group);
+    named.computeIfAbsent(name, _ -> new ArrayList<>(1)).add(group);
     Placement placement = group.spec.task().placement();
     ruled += placement.hasRules() ? 1 : 0;
     for (String other : mentioned(group)) {
-      interested.computeIfAbsent(other, any -> new LinkedHashSet<>()).add(group);
+      interested.computeIfAbsent(other, _ -> new LinkedHashSet<>()).add(group);
       for (TaskGroup target : named(other)) {
         target.rulesEdition++;
         // Has the scheduler recheck the target's waiting tasks, but only if this group's service
@@ -87,11 +87,11 @@ final class RuleBook {
   void drop(TaskGroup group) {
     String name = nameOf(group);
     ServiceUsage before = service(name);
-    named.computeIfPresent(name, (any, groups) -> without(groups, group));
+    named.computeIfPresent(name, (_, groups) -> without(groups, group));
     Placement placement = group.spec.task().placement();
     ruled -= placement.hasRules() ? 1 : 0;
     for (String other : mentioned(group)) {
-      interested.computeIfPresent(other, (any, groups) -> without(groups, group));
+      interested.computeIfPresent(other, (_, groups) -> without(groups, group));
       named(other).forEach(this::invalidate);
     }
     invalidate(group);
@@ -156,7 +156,7 @@ final class RuleBook {
    */
   private @Nullable ServiceUsage service(String name) {
     List<TaskGroup> groups = named(name);
-    return groups.isEmpty() ? null : groups.get(groups.size() - 1).service;
+    return groups.isEmpty() ? null : groups.getLast().service;
   }
 
   private static String nameOf(TaskGroup group) {
@@ -268,7 +268,7 @@ final class RuleBook {
         new AffinityGroup(model, group, presence(group.service, attribute));
     for (ServiceUsage member : cycle) {
       if (member != group.service) {
-        affinityGroup.add(presence(member, attribute), member.groups.get(member.groups.size() - 1));
+        affinityGroup.add(presence(member, attribute), member.groups.getLast());
       }
     }
     return affinityGroup;
@@ -300,7 +300,7 @@ final class RuleBook {
       return Set.of();
     }
     Set<ServiceUsage> cycle = nearBy(group.service);
-    cycle.removeIf(member -> !followers.contains(nameOf(member.groups.get(0))));
+    cycle.removeIf(member -> !followers.contains(nameOf(member.groups.getFirst())));
     return cycle;
   }
 
@@ -313,7 +313,7 @@ final class RuleBook {
     Set<String> found = new LinkedHashSet<>();
     List<String> open = new ArrayList<>(List.of(name));
     while (!open.isEmpty()) {
-      String target = open.remove(open.size() - 1);
+      String target = open.removeLast();
       for (TaskGroup group : interestedIn(target)) {
         for (Affinity affinity : group.spec.task().placement().affinities()) {
           if (isRequiredNear(affinity)
@@ -335,7 +335,7 @@ final class RuleBook {
     Set<ServiceUsage> found = new LinkedHashSet<>();
     List<ServiceUsage> open = new ArrayList<>(List.of(service));
     while (!open.isEmpty()) {
-      for (TaskGroup group : open.remove(open.size() - 1).groups) {
+      for (TaskGroup group : open.removeLast().groups) {
         for (Affinity affinity : group.spec.task().placement().affinities()) {
           ServiceUsage next = service(key(group, affinity.service()));
           if (isRequiredNear(affinity) && next != null && found.add(next)) {

@@ -49,7 +49,7 @@ final class RuledFill implements NodeSelector {
           cell = new Cell(new NodeHeap(order), new Branch[depths]);
           for (int depth = 0; depth < depths; depth++) {
             cell.branches[depth] =
-                branches.computeIfAbsent(key.subList(0, depth + 1), any -> new Branch());
+                branches.computeIfAbsent(key.subList(0, depth + 1), _ -> new Branch());
           }
           found.put(key, cell);
           inOrder.add(cell);

@@ -70,7 +70,7 @@ final class Topology {
     if (attribute.isNode()) {
       values[slot] = slot;
     } else if (node != null) {
-      values[slot] = numbers.computeIfAbsent(attribute.on(node), any -> numbers.size());
+      values[slot] = numbers.computeIfAbsent(attribute.on(node), _ -> numbers.size());
     }
   }
 

@@ -85,7 +85,7 @@ final class Victims {
       if (mayEnd.test(gone)) {
         release(next, slot);
       } else {
-        gone.remove(gone.size() - 1);
+        gone.removeLast();
       }
     }
     boolean suffice = fits(group, slot);

@@ -27,5 +27,5 @@ public interface AdmissionPolicy {
    * A policy that admits every task. With this policy, any user who may create services can gain
    * full control of the node.
    */
-  AdmissionPolicy ALL = task -> List.of();
+  AdmissionPolicy ALL = _ -> List.of();
 }

@@ -64,11 +64,11 @@ record DockerFactory(Consumer<DockerRuntime.Builder> options)
     ImageRecords records =
         earlier.isEmpty()
             ? new ImageRecords(swarm.dataDirectory(), swarm.nodes())
-            : ((OfSwarm) earlier.get(0)).records;
+            : ((OfSwarm) earlier.getFirst()).records;
     SlotRecords slots =
         earlier.isEmpty()
             ? new SlotRecords(swarm.dataDirectory())
-            : ((OfSwarm) earlier.get(0)).slots;
+            : ((OfSwarm) earlier.getFirst()).slots;
     DockerRuntime.Builder builder = builder(swarm.time());
     builder.shareImageRecord(records);
     return new OfSwarm(builder, swarm.time(), swarm.dataDirectory() != null, records, slots);

@@ -420,7 +420,7 @@ public final class DockerRuntime implements Runtime {
             "the search for containers from a previous run of this node",
             adoption::scanContainers,
             () -> true)
-        .whenComplete((done, failure) -> recovering = false)
+        .whenComplete((_, _) -> recovering = false)
         .thenCompose(Adoption::result)
         .thenApply(containers -> {
           recovered = true;
@@ -683,7 +683,7 @@ public final class DockerRuntime implements Runtime {
      * engine for each of its task's networks, unless it can reach the swarm's name servers.
      */
     public Builder networking(ContainerNetworking how) {
-      return networkingBy(engine -> how);
+      return networkingBy(_ -> how);
     }
 
     /**
@@ -830,7 +830,7 @@ public final class DockerRuntime implements Runtime {
 
     private DockerRuntime build(EngineConnection engine) {
       Path file = imageRecord == null ? NodeFiles.imageRecord() : imageRecord;
-      return build(engine, described -> new PulledImages(file));
+      return build(engine, _ -> new PulledImages(file));
     }
 
     private DockerRuntime build(

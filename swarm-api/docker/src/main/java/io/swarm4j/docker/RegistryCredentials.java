@@ -23,7 +23,7 @@ public interface RegistryCredentials {
    * A provider without credentials of its own, so that the credentials stored by {@code docker
    * login} are used.
    */
-  RegistryCredentials STORED = image -> Optional.empty();
+  RegistryCredentials STORED = _ -> Optional.empty();
 
   /** A user name and password for a registry. */
   record Login(String username, String password) {

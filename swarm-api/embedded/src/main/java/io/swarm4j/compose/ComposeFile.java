@@ -87,7 +87,7 @@ public final class ComposeFile {
     if (files.isEmpty()) {
       throw refuse("", "no compose file is given; name at least one");
     }
-    Path first = files.get(0).toAbsolutePath().normalize();
+    Path first = files.getFirst().toAbsolutePath().normalize();
     Path parent = Optional.ofNullable(first.getParent()).orElse(first);
     Files reader = new Files(parent, options);
     Map<String, String> texts = new LinkedHashMap<>();
@@ -164,7 +164,7 @@ public final class ComposeFile {
 
   private static Yaml merged(List<Yaml> documents, ReadContext reading) {
     YamlMerge merge = new YamlMerge(reading::interpolateQuietly, reading.isProject());
-    Yaml root = documents.get(0);
+    Yaml root = documents.getFirst();
     for (Yaml next : documents.subList(1, documents.size())) {
       if (root instanceof Yaml.Mapping) {
         // Merges the next YAML document only if it is a mapping. Any other document replaces the

@@ -101,12 +101,12 @@ final class HealthReader {
       return null; // All items were invalid, and their errors have been recorded.
     }
     List<String> rest = words.subList(1, words.size());
-    return switch (words.get(0).toUpperCase(Locale.ROOT)) {
+    return switch (words.getFirst().toUpperCase(Locale.ROOT)) {
       case "NONE" -> new HealthCheck.Probe.Disabled();
       case "CMD" -> test.build(() -> new HealthCheck.Probe.Exec(rest));
       case "CMD-SHELL" -> {
         if (rest.size() == 1) {
-          yield shell(test, rest.get(0));
+          yield shell(test, rest.getFirst());
         }
         test.drop(
             Code.INVALID, "", "CMD-SHELL takes one command line; write it as a single string");
@@ -115,9 +115,9 @@ final class HealthReader {
       default -> {
         test.fault(
             Code.INVALID,
-            words.get(0),
+            words.getFirst(),
             "a list must begin with NONE, CMD or CMD-SHELL, not '"
-                + Value.shorten(words.get(0))
+                + Value.shorten(words.getFirst())
                 + "'");
         yield null;
       }

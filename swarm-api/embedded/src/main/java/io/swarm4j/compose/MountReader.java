@@ -122,9 +122,9 @@ final class MountReader {
     }
     MountBuilder builder = MountBuilder.builder().type(MountType.VOLUME);
     builder.target(parts.get(parts.size() == 1 ? 0 : 1));
-    if (parts.size() > 1 && MountParts.isHostPath(parts.get(0))) {
-      hostPath(item, parts.get(0), builder.type(MountType.BIND), true);
-    } else if (parts.size() > 1 && !named(item, parts.get(0), builder)) {
+    if (parts.size() > 1 && MountParts.isHostPath(parts.getFirst())) {
+      hostPath(item, parts.getFirst(), builder.type(MountType.BIND), true);
+    } else if (parts.size() > 1 && !named(item, parts.getFirst(), builder)) {
       return null;
     }
     if (parts.size() == 3) {

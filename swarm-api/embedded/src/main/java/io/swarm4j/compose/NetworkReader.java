@@ -51,7 +51,7 @@ final class NetworkReader {
     Map<String, String> options = new LinkedHashMap<>(fields.textMap("driver_opts"));
     String encrypted = options.remove(ENCRYPTED);
     ComposeFields ipam = fields.child("ipam", IPAM);
-    ipam.ifPresent("driver", driver -> driver.oneOf(Map.of("default", true)), ignored -> {});
+    ipam.ifPresent("driver", driver -> driver.oneOf(Map.of("default", true)), _ -> {});
     List<Placed<NetworkSpec.IpPool>> pools = pools(ipam);
     NetworkSpecBuilder builder =
         NetworkSpecBuilder.builder()

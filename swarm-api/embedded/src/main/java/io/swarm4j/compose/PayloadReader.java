@@ -80,8 +80,8 @@ final class PayloadReader {
                   + " or 'external: true'");
       return null;
     }
-    Value source = fields.at(given.get(0));
-    Payload data = fields.map(given.get(0), value -> payload(value, given.get(0)));
+    Value source = fields.at(given.getFirst());
+    Payload data = fields.map(given.getFirst(), value -> payload(value, given.getFirst()));
     if (data == null) {
       return null;
     }

@@ -84,7 +84,7 @@ final class PortReader {
       merged.merge(
           key,
           port,
-          (first, second) -> {
+          (first, _) -> {
             Set<String> addresses = new LinkedHashSet<>(first.spec().bind());
             addresses.addAll(spec.bind());
             boolean everywhere = first.spec().bind().isEmpty() || spec.bind().isEmpty();

@@ -45,7 +45,7 @@ final class ProgramReader {
             "",
             "x-program defines the program for the service's image, but the service has no image; add the key image");
       } else if (program != null
-          && !programs.computeIfAbsent(image, any -> program).equals(program)) {
+          && !programs.computeIfAbsent(image, _ -> program).equals(program)) {
         section.fault(
             Code.DUPLICATE,
             image,
@@ -77,7 +77,7 @@ final class ProgramReader {
       section.fault(Code.INVALID, "", "x-program needs exactly one of jar, main and command");
       return null;
     }
-    Program program = begin(kinds.get(0), Objects.requireNonNull(keys.get(kinds.get(0))));
+    Program program = begin(kinds.getFirst(), Objects.requireNonNull(keys.get(kinds.getFirst())));
     for (Map.Entry<String, Value> key : keys.entrySet()) {
       Program before = program;
       UnaryOperator<Program> option = option(key.getKey(), key.getValue());

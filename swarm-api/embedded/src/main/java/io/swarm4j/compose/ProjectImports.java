@@ -57,7 +57,7 @@ final class ProjectImports {
     Yaml merged = Tree.mapping(item.mark());
     List<Yaml> files = Tree.items(Objects.requireNonNullElse(Tree.get(item, "path"), item));
     Yaml directory = Tree.get(item, "project_directory");
-    Path first = files.isEmpty() ? null : path(directory == null ? files.get(0) : directory);
+    Path first = files.isEmpty() ? null : path(directory == null ? files.getFirst() : directory);
     if (first == null) {
       return merged;
     }

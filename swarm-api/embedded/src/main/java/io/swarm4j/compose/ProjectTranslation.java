@@ -65,7 +65,7 @@ final class ProjectTranslation {
       for (Yaml link : Tree.items(Tree.get(service, "links"))) {
         String[] names = Tree.text(link).split(":", 2);
         linkNames
-            .computeIfAbsent(names[0], first -> new ArrayList<>())
+            .computeIfAbsent(names[0], _ -> new ArrayList<>())
             .add(Tree.scalar(link.mark(), names[names.length - 1]));
       }
     }
@@ -301,7 +301,7 @@ final class ProjectTranslation {
     return Tree.withEach(
         Tree.with(service, networks, "networks"),
         "networks",
-        (network, settings) -> {
+        (_, settings) -> {
           reading.countGenerated(new Value(reading, settings, "services." + name), names.size());
           List<Yaml> all = new ArrayList<>(Tree.items(Tree.get(settings, "aliases")));
           all.addAll(names);

@@ -333,9 +333,7 @@ final class ReadContext {
       Interpolation.names(raw)
           .filter(values::containsKey)
           .forEach(name ->
-              hidden
-                  .computeIfAbsent(at.path(), first -> new TreeMap<>())
-                  .put(name, values.get(name)));
+              hidden.computeIfAbsent(at.path(), _ -> new TreeMap<>()).put(name, values.get(name)));
     }
   }
 
@@ -411,7 +409,7 @@ final class ReadContext {
       return raw;
     }
     try {
-      String text = Interpolation.apply(raw, values, unset -> {}, () -> {});
+      String text = Interpolation.apply(raw, values, _ -> {}, () -> {});
       produced += text.equals(raw) ? 0 : text.length();
       return text;
     } catch (Interpolation.LimitException tooLong) {

@@ -118,8 +118,8 @@ record SharedNamespaces(Map<String, Yaml> services, ReadContext reading) {
       return List.of(
           reading.interpolateQuietly(mount, "source"), reading.interpolateQuietly(mount, "target"));
     }
-    List<String> parts = MountParts.split(reading.interpolateQuietly(mount), letter -> false);
-    return parts.size() == 1 ? List.of("", parts.get(0)) : parts.subList(0, 2);
+    List<String> parts = MountParts.split(reading.interpolateQuietly(mount), _ -> false);
+    return parts.size() == 1 ? List.of("", parts.getFirst()) : parts.subList(0, 2);
   }
 
   private static Yaml readOnly(Yaml mount, List<String> sourceAndTarget) {

@@ -30,7 +30,7 @@ final class StartOrder {
 
   /** Records that {@code service} depends on the service {@code wanted}. */
   void add(String service, String wanted, Value at) {
-    dependencies.computeIfAbsent(service, key -> new ArrayList<>()).add(wanted);
+    dependencies.computeIfAbsent(service, _ -> new ArrayList<>()).add(wanted);
     places.putIfAbsent(service, at);
   }
 
@@ -54,8 +54,7 @@ final class StartOrder {
               .filter(Objects::nonNull)
               .map(ServiceSpec::name)
               .collect(Collectors.toSet());
-      circular.forEach(
-          name -> services.computeIfPresent(name, (key, spec) -> without(spec, names)));
+      circular.forEach(name -> services.computeIfPresent(name, (_, spec) -> without(spec, names)));
     }
     dependencies.forEach((service, wanted) ->
         wanted.stream()
@@ -77,7 +76,7 @@ final class StartOrder {
             .collect(Collectors.toSet());
     RestartPolicy untilDone =
         RestartPolicy.builder().condition(RestartPolicy.RestartCondition.ON_FAILURE).build();
-    services.replaceAll((name, spec) ->
+    services.replaceAll((_, spec) ->
         awaited.contains(spec.name()) && !spec.mode().isJob() && spec.task().restart() == null
             ? spec.withTask(spec.task().withRestart(untilDone))
             : spec);
@@ -103,7 +102,7 @@ final class StartOrder {
     for (String start : circular) {
       List<String> cycle = DependencyCycle.from(start, dependencies, done);
       if (!cycle.isEmpty()) {
-        place(cycle.get(0))
+        place(cycle.getFirst())
             .rejectInProject(
                 Code.CONTRADICTION,
                 "",
@@ -132,7 +131,7 @@ final class StartOrder {
         others.stream()
             .filter(wanted::containsKey)
             .forEach(
-                other -> reversed.computeIfAbsent(other, key -> new ArrayList<>()).add(service)));
+                other -> reversed.computeIfAbsent(other, _ -> new ArrayList<>()).add(service)));
     Set<String> circular = new LinkedHashSet<>(wanted.keySet());
     circular.retainAll(trimmed(reversed).keySet());
     return circular;
@@ -149,7 +148,7 @@ final class StartOrder {
     graph.forEach((node, targets) -> {
       open.put(node, targets.size());
       for (String target : targets) {
-        sources.computeIfAbsent(target, key -> new ArrayList<>()).add(node);
+        sources.computeIfAbsent(target, _ -> new ArrayList<>()).add(node);
         if (!graph.containsKey(target)) {
           ends.add(target);
         }

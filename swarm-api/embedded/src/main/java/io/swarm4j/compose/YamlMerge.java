@@ -181,7 +181,7 @@ final class YamlMerge {
             entries.merge(
                 key,
                 above,
-                (below, same) ->
+                (below, _) ->
                     entry(path.isEmpty() ? key : path + "." + (named ? "*" : key), below, above)));
     if (path.equals("services.*")) {
       stackVariables(entries, base, over);
@@ -281,7 +281,7 @@ final class YamlMerge {
     if (item instanceof Yaml.Mapping) {
       return text(item, "target");
     }
-    List<String> parts = MountParts.split(text(item, ""), letter -> false);
+    List<String> parts = MountParts.split(text(item, ""), _ -> false);
     return parts.get(parts.size() == 1 ? 0 : 1);
   }
 }

@@ -116,7 +116,7 @@ final class YamlReader {
 
   private static int firstSyntaxError(String text) {
     try {
-      new YamlReader("", text, fault -> {}).document();
+      new YamlReader("", text, _ -> {}).document();
       return Integer.MAX_VALUE;
     } catch (MarkedYamlEngineException malformed) {
       return mark("", malformed.getProblemMark().or(malformed::getContextMark)).line();

@@ -68,7 +68,7 @@ public final class Backlog {
 
   private <T> CompletionStage<T> count(int number, long size, CompletionStage<T> stage) {
     add(number, size);
-    var _ = stage.whenComplete((value, failure) -> add(-number, -size));
+    var _ = stage.whenComplete((_, _) -> add(-number, -size));
     return stage;
   }
 

@@ -158,7 +158,7 @@ public final class Guests {
       return new Place(null, List.of());
     }
     ServiceSpec spec = service(tx, "guest-" + id, node, guest);
-    new SpecValidator(tx, container -> List.of(), List.of()).newService(spec);
+    new SpecValidator(tx, _ -> List.of(), List.of()).newService(spec);
     tx.put(Service.create(id, spec));
     return new Place(id, networks);
   }

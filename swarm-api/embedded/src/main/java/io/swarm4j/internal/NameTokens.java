@@ -21,7 +21,7 @@ public final class NameTokens {
 
   /** Returns the address that stands for a host name. */
   public static synchronized Ip of(String host) {
-    Ip token = TOKENS.computeIfAbsent(host, first -> FIRST.plus(NAMES.size()));
+    Ip token = TOKENS.computeIfAbsent(host, _ -> FIRST.plus(NAMES.size()));
     NAMES.put(token, host);
     return token;
   }

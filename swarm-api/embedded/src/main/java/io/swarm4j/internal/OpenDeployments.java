@@ -28,8 +28,8 @@ public final class OpenDeployments {
         Objects.requireNonNullElse(
             newest.put(stack, done), CompletableFuture.completedFuture(true));
     return earlier
-        .thenCompose(turn -> deployment.get())
-        .whenComplete((result, failure) -> {
+        .thenCompose(_ -> deployment.get())
+        .whenComplete((_, _) -> {
           newest.remove(stack, done);
           done.complete(null);
         });
@@ -38,12 +38,12 @@ public final class OpenDeployments {
   /** Keeps services from converging until a deployment has found out whether they have ended. */
   public void holdUntil(CompletionStage<?> checked, Set<ServiceId> services) {
     unchecked.put(checked, services);
-    Callbacks.whenComplete(checked, (done, failure) -> unchecked.remove(checked));
+    Callbacks.whenComplete(checked, (_, _) -> unchecked.remove(checked));
   }
 
   /** Records which services of a stack its file no longer has. */
   public void setLeftovers(String stack, Set<ServiceId> services) {
-    leftovers.compute(stack, (name, former) -> services.isEmpty() ? null : services);
+    leftovers.compute(stack, (_, _) -> services.isEmpty() ? null : services);
   }
 
   public boolean isLeftover(ServiceId service) {

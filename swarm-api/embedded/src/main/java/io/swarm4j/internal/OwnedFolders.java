@@ -69,7 +69,7 @@ public final class OwnedFolders {
    * Failures are logged, not thrown.
    */
   public static void sweep(Path place) {
-    sweep(place, folder -> {});
+    sweep(place, _ -> {});
   }
 
   /**

@@ -136,12 +136,12 @@ final class ScopedAccess {
     @Override
     public AutoCloseable watch(
         long after, Predicate<Change> filter, Executor executor, ChangeFeed.Listener listener) {
-      return whole.watch(after, all -> true, executor, Confinement.of(listener, filter, id));
+      return whole.watch(after, _ -> true, executor, Confinement.of(listener, filter, id));
     }
 
     @Override
     public AutoCloseable follow(long after, Executor executor, ChangeFeed.Listener listener) {
-      return whole.follow(after, executor, Confinement.of(listener, all -> true, id));
+      return whole.follow(after, executor, Confinement.of(listener, _ -> true, id));
     }
   }
 

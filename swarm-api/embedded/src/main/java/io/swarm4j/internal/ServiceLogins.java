@@ -55,7 +55,7 @@ public final class ServiceLogins {
       return resolver.resolve(image, null);
     }
     return resolver
-        .resolve(image, logins.get(0))
+        .resolve(image, logins.getFirst())
         .exceptionallyCompose(failure ->
             Failures.cause(failure) instanceof PermissionDeniedException
                     || Failures.cause(failure) instanceof NotFoundException

@@ -134,7 +134,7 @@ public final class StateComparison implements AutoCloseable {
     CompletionStage<StateDigest> own = digest();
     return CompletableFuture.allOf(
             others.stream().map(peer -> compare(own, peer)).toArray(CompletableFuture[]::new))
-        .handle((done, incomplete) -> diagnoses());
+        .handle((_, _) -> diagnoses());
   }
 
   private CompletableFuture<?> compare(CompletionStage<StateDigest> own, Node peer) {
@@ -145,7 +145,7 @@ public final class StateComparison implements AutoCloseable {
         CompletableFuture.completedFuture(peer)
             .thenCompose(peers)
             .thenAcceptBoth(own, (theirs, ours) -> new Bridge(theirs, ours, same).begin())
-            .whenComplete((begun, failure) -> {
+            .whenComplete((_, failure) -> {
               if (failure != null) {
                 same.completeExceptionally(failure);
               }
@@ -222,7 +222,7 @@ public final class StateComparison implements AutoCloseable {
         decide();
       } else {
         AutoCloseable watch = store.feed().follow(older.revision(), work, this);
-        var _ = same.whenComplete((equal, failure) -> Closeables.quietly(watch));
+        var _ = same.whenComplete((_, _) -> Closeables.quietly(watch));
       }
     }
 

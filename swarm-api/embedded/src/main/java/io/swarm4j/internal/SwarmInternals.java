@@ -92,6 +92,6 @@ public final class SwarmInternals {
   public static Judgements judgementsAt(Swarm swarm, Instant time) {
     PlacementModels placement = Objects.requireNonNull(hosts).apply(swarm).placement();
     return new Judgements(
-        swarm.knownHistory().at(time), time, placement, List.of(), service -> List.of());
+        swarm.knownHistory().at(time), time, placement, List.of(), _ -> List.of());
   }
 }

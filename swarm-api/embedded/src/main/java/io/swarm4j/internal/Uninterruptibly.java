@@ -42,7 +42,7 @@ public final class Uninterruptibly {
     }
     AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     Thread thread = threads.newThread(work);
-    thread.setUncaughtExceptionHandler((ended, thrown) -> failure.set(thrown));
+    thread.setUncaughtExceptionHandler((_, thrown) -> failure.set(thrown));
     ThreadStarts.startOrWait(thread, time);
     boolean interrupted = false;
     while (thread.isAlive()) {

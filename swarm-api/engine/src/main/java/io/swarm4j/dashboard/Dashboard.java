@@ -224,8 +224,8 @@ public final class Dashboard implements AutoCloseable {
       // The page's relative links require a trailing slash. The redirect is relative too, so it
       // preserves a path prefix that a reverse proxy has added.
       return request.isFolder() ? StaticFiles.of("index.html") : fromRoot();
-    } else if (path.size() == 1 && StaticFiles.has(path.get(0))) {
-      return StaticFiles.of(path.get(0));
+    } else if (path.size() == 1 && StaticFiles.has(path.getFirst())) {
+      return StaticFiles.of(path.getFirst());
     } else if (path.equals(List.of("warnings"))) {
       return warnings();
     }

@@ -95,12 +95,12 @@ final class HistoryJson {
       for (; next >= 0 && entries.get(next).revision() == revision; next--) {
         HistoryEntry entry = entries.get(next);
         if (isNotable(entry)) {
-          alike.computeIfAbsent(groupingKey(entry), key -> new ArrayList<>()).add(entry);
+          alike.computeIfAbsent(groupingKey(entry), _ -> new ArrayList<>()).add(entry);
         }
       }
       for (List<HistoryEntry> same : alike.values()) {
         if (same.size() > MAX_SINGLE) {
-          list.add(entry(same.get(0)).put("count", same.size()));
+          list.add(entry(same.getFirst()).put("count", same.size()));
         } else {
           same.forEach(each -> list.add(entry(each)));
         }

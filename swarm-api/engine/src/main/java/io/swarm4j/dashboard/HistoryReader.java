@@ -98,7 +98,7 @@ final class HistoryReader implements AutoCloseable {
     if (news.isEmpty()) {
       return;
     }
-    HistoryEntry last = news.get(news.size() - 1);
+    HistoryEntry last = news.getLast();
     revision = last.revision();
     reached = last.at();
     news.stream().filter(HistoryJson::isMark).forEach(marks::addLast);

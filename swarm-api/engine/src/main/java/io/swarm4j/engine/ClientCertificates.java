@@ -242,7 +242,7 @@ public final class ClientCertificates {
      * @return the fingerprint, which {@link ClientCertificates#revoke} accepts
      */
     public String fingerprint() {
-      return Certificates.fingerprint(Certificates.parse(certificate).get(0));
+      return Certificates.fingerprint(Certificates.parse(certificate).getFirst());
     }
 
     /** Returns a description that contains the fingerprint but not the private key. */

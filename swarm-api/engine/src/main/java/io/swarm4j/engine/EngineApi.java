@@ -214,7 +214,8 @@ public final class EngineApi implements AutoCloseable {
     } else if (request.segments().isEmpty() && request.method().equals("GET")) {
       return CompletableFuture.completedFuture(Dashboard.fromRoot());
     }
-    boolean isPage = !request.segments().isEmpty() && request.segments().get(0).equals("dashboard");
+    boolean isPage =
+        !request.segments().isEmpty() && request.segments().getFirst().equals("dashboard");
     return isPage
         ? dashboard.get().answerAsync(request.withoutFirstSegment())
         : routes.answer(request, Permission.OPERATOR);

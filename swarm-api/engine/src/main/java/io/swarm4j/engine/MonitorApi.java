@@ -125,7 +125,8 @@ public final class MonitorApi implements AutoCloseable {
         return CompletableFuture.completedFuture(answer);
       } else if (request.segments().isEmpty() && request.method().equals("GET")) {
         return CompletableFuture.completedFuture(Dashboard.fromRoot());
-      } else if (!request.segments().isEmpty() && request.segments().get(0).equals("dashboard")) {
+      } else if (!request.segments().isEmpty()
+          && request.segments().getFirst().equals("dashboard")) {
         return dashboard
             .get()
             .answerAsync(request.withoutFirstSegment())
@@ -142,7 +143,7 @@ public final class MonitorApi implements AutoCloseable {
    * actual port.
    */
   public InetSocketAddress address() {
-    return (InetSocketAddress) server.addresses().get(0);
+    return (InetSocketAddress) server.addresses().getFirst();
   }
 
   /** Stops listening and closes all connections. This method is idempotent. */

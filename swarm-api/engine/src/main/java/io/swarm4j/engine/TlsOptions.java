@@ -52,16 +52,16 @@ public record TlsOptions(Path certificate, Path key, @Nullable Path clientAuthor
   SslContext context(ClientAuth clients) {
     List<X509Certificate> chain = read(certificate, Certificates::parse);
     PrivateKey own = read(key, PrivateKeys::parse);
-    if (!PrivateKeys.arePair(own, chain.get(0).getPublicKey())) {
+    if (!PrivateKeys.arePair(own, chain.getFirst().getPublicKey())) {
       throw new SwarmException(
           key
               + " is not the private key of the first certificate in "
               + certificate
               + " ("
-              + chain.get(0).getSubjectX500Principal()
+              + chain.getFirst().getSubjectX500Principal()
               + "); use the key for which that certificate was issued");
     }
-    warnUnlessValid(certificate, chain.get(0));
+    warnUnlessValid(certificate, chain.getFirst());
     try {
       SslContextBuilder builder =
           SslContextBuilder.forServer(own, chain)

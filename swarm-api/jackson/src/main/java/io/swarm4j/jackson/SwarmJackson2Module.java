@@ -83,7 +83,7 @@ public final class SwarmJackson2Module extends Module {
             return PlainJson.supports(type.getRawClass()) ? new Reader(type.getRawClass()) : null;
           }
         });
-    context.addKeyDeserializers((type, config, description) ->
+    context.addKeyDeserializers((type, _, _) ->
         TextTypes.has(type.getRawClass()) ? new KeyReader(type.getRawClass()) : null);
   }
 

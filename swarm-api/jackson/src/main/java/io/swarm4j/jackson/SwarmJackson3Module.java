@@ -91,7 +91,7 @@ public final class SwarmJackson3Module extends JacksonModule {
             return PlainJson.supports(type);
           }
         });
-    context.addKeyDeserializers((type, config, description) ->
+    context.addKeyDeserializers((type, _, _) ->
         TextTypes.has(type.getRawClass()) ? new KeyReader(type.getRawClass()) : null);
   }
 

@@ -37,7 +37,7 @@ record ClassUse(SharedSwarm swarm, boolean ownsSwarm, SystemProperties propertie
       return store
           .getOrComputeIfAbsent(
               key,
-              absent -> KeptSwarms.take(key, context, () -> SharedSwarm.start(test, context)),
+              _ -> KeptSwarms.take(key, context, () -> SharedSwarm.start(test, context)),
               KeptSwarms.Use.class)
           .swarm();
     } catch (RuntimeException failure) {

@@ -67,7 +67,7 @@ final class Contexts {
     return classes.stream()
         .filter(each -> each.getTestClass().equals(Optional.of(type)))
         .findFirst()
-        .orElse(classes.get(0));
+        .orElse(classes.getFirst());
   }
 
   /** Returns the context itself, or for a dynamic test, the context of its factory. */

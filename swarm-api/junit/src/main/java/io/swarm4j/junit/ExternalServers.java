@@ -49,7 +49,7 @@ final class ExternalServers {
           ServicePort port = ServicePort.parse(key, file.stack(), place);
           mapped
               .servers
-              .computeIfAbsent(port.service(), first -> new TreeMap<>())
+              .computeIfAbsent(port.service(), _ -> new TreeMap<>())
               .put(port.port(), reachable(address, place + " maps " + key + " to "));
         });
     mapped.servers.forEach((service, ports) ->

@@ -69,7 +69,7 @@ final class FailureReport {
     section(text, "history", last(SHOWN_HISTORY, format(historyLines())));
     section(text, "explain", state);
     for (List<LogEntry> lines : logs) {
-      LogEntry.Origin task = lines.get(0).origin();
+      LogEntry.Origin task = lines.getFirst().origin();
       section(
           text,
           "last lines of " + task.name() + " on " + task.hostname() + " (" + task.task() + ")",
@@ -93,7 +93,7 @@ final class FailureReport {
                 .sorted(Comparator.comparing(Line::at))));
     Files.write(folder.resolve("explain.txt"), state);
     for (List<LogEntry> lines : logs) {
-      LogEntry.Origin task = lines.get(0).origin();
+      LogEntry.Origin task = lines.getFirst().origin();
       Files.write(ofTasks.resolve(task.name() + "." + task.task() + ".log"), output(lines));
     }
   }

@@ -47,7 +47,7 @@ final class FixedPorts implements AutoCloseable {
             .getRoot()
             .getStore(Namespace.create(FixedPorts.class))
             .getOrComputeIfAbsent(
-                Holders.class, any -> new Holders(new ConcurrentHashMap<>()), Holders.class)
+                Holders.class, _ -> new Holders(new ConcurrentHashMap<>()), Holders.class)
             .byPort();
   }
 

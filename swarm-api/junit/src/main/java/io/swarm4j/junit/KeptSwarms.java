@@ -41,7 +41,7 @@ final class KeptSwarms implements AutoCloseable {
           .getStore(
               ExtensionContext.StoreScope.LAUNCHER_SESSION,
               ExtensionContext.Namespace.create(KeptSwarms.class))
-          .getOrComputeIfAbsent(KeptSwarms.class, key -> new KeptSwarms(), KeptSwarms.class);
+          .getOrComputeIfAbsent(KeptSwarms.class, _ -> new KeptSwarms(), KeptSwarms.class);
     } catch (LinkageError olderJunit) {
       return null;
     }

@@ -85,7 +85,7 @@ final class LocalPorts implements AutoCloseable {
     ports.replaceAll(port -> {
       if (port.published() != 0) {
         return test.freePorts()
-            ? at(port, moved.computeIfAbsent(port.published(), fixed -> free()))
+            ? at(port, moved.computeIfAbsent(port.published(), _ -> free()))
             : port;
       }
       return test.freePorts() || needed.stream().anyMatch(each -> each.isTargetOf(port))
@@ -125,7 +125,7 @@ final class LocalPorts implements AutoCloseable {
   Map<String, String> properties(Optional<StackFile> file) {
     Map<String, String> filled = new LinkedHashMap<>(properties);
     file.ifPresent(published ->
-        filled.replaceAll((name, value) ->
+        filled.replaceAll((_, value) ->
             PLACEHOLDER
                 .matcher(value)
                 .replaceAll(found -> "" + port(found.group(1), published.stack()))));

@@ -164,7 +164,7 @@ final class MethodRuns {
               + " once for each seed, because another annotation decides how often the method runs;"
               + " remove seeds, or remove that annotation");
     }
-    store.put(invocation.getUniqueId(), new Entry(runs.get(0), true));
+    store.put(invocation.getUniqueId(), new Entry(runs.getFirst(), true));
   }
 
   /** Returns the run of a context if its invocation is foreign and the run has been created. */

@@ -100,7 +100,7 @@ final class RealRun extends SwarmRun<RealSwarm> {
     }
     Throwable reported = running.withLosses(failure);
     if (abandoned) {
-      running.attachReport(reported, context, fault -> true);
+      running.attachReport(reported, context, _ -> true);
     }
     return reported;
   }
@@ -150,7 +150,7 @@ final class RealRun extends SwarmRun<RealSwarm> {
   void finish(RealSwarm running, ExtensionContext context) {
     context
         .getExecutionException()
-        .ifPresent(failure -> running.attachReport(failure, context, fault -> true));
+        .ifPresent(failure -> running.attachReport(failure, context, _ -> true));
   }
 
   /**
@@ -164,6 +164,6 @@ final class RealRun extends SwarmRun<RealSwarm> {
       properties.restore();
     }
     finish(running, context);
-    running.endTest(context, fault -> true);
+    running.endTest(context, _ -> true);
   }
 }

@@ -159,7 +159,7 @@ final class RealSwarm implements AutoCloseable {
     }
     started.hasFixedPorts = fixed;
     try {
-      started.properties.replaceAll((name, value) -> started.withProxyPort(value));
+      started.properties.replaceAll((_, value) -> started.withProxyPort(value));
       if (onLocalhost) {
         // Locks the stack's published ports. A test normally waits for ports that are locked,
         // unless an enclosing context holds them. A swarm that tests share keeps its ports until
@@ -175,7 +175,7 @@ final class RealSwarm implements AutoCloseable {
       return started;
     } catch (RuntimeException failure) {
       try (started) {
-        started.attachReport(failure, context, fault -> true);
+        started.attachReport(failure, context, _ -> true);
       }
       throw failure;
     }
@@ -250,7 +250,7 @@ final class RealSwarm implements AutoCloseable {
     View view = swarm.knownView();
     for (Service service : view.services()) {
       String image = ImageSupport.normalized(service.spec().task().container().image());
-      if (ImageSupport.best(view.nodes(), node -> true, image) == ImageSupport.LACKS) {
+      if (ImageSupport.best(view.nodes(), _ -> true, image) == ImageSupport.LACKS) {
         warnings.add(
             "nothing runs the image "
                 + image

@@ -90,7 +90,7 @@ final class SharedSwarm implements AutoCloseable {
   private static Stream<Executable> members(Class<?> type) {
     return Stream.of(
             Stream.<Executable>of(type.getDeclaredConstructors()),
-            ReflectionSupport.findMethods(type, method -> true, HierarchyTraversalMode.TOP_DOWN)
+            ReflectionSupport.findMethods(type, _ -> true, HierarchyTraversalMode.TOP_DOWN)
                 .stream(),
             ReflectionSupport.findNestedClasses(
                     type, nested -> !Modifier.isStatic(nested.getModifiers()))
@@ -174,7 +174,7 @@ final class SharedSwarm implements AutoCloseable {
     type.getStore(ExtensionContext.Namespace.create(this))
         .getOrComputeIfAbsent(
             type.getUniqueId(),
-            id -> {
+            _ -> {
               claimFaultsOfInvocation(type);
               return new EndOfClass(this, type);
             });

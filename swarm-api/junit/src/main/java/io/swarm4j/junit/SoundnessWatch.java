@@ -18,7 +18,7 @@ public final class SoundnessWatch implements AutoCloseable {
     watch =
         swarm.watch(
             swarm.view().revision(),
-            change -> true,
+            _ -> true,
             Invariants.watcher(SwarmAssertions.invariants(), breaches::add));
   }
 

@@ -89,7 +89,7 @@ final class SpringBeans {
     Object user =
         instances.stream()
             .filter(SpringBeans::hasBeans)
-            .reduce((outer, inner) -> inner)
+            .reduce((_, inner) -> inner)
             .orElse(context.getRequiredTestInstance());
     ApplicationContext beans = properties.isEmpty() ? null : contextOf(user.getClass(), context);
     if (beans != null && beans.getEnvironment() instanceof ConfigurableEnvironment environment) {
@@ -111,7 +111,7 @@ final class SpringBeans {
   private static boolean hasBeans(Object instance) {
     return Stream.concat(
             ReflectionSupport.findFields(
-                instance.getClass(), field -> true, HierarchyTraversalMode.TOP_DOWN)
+                instance.getClass(), _ -> true, HierarchyTraversalMode.TOP_DOWN)
                 .stream(),
             Stream.of(instance.getClass().getDeclaredConstructors())
                 .flatMap(each ->

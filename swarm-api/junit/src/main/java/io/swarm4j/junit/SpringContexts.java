@@ -56,7 +56,7 @@ final class SpringContexts implements ContextCustomizerFactory {
     try {
       Object swarm = keyOf(testClass);
       if (swarm != null) {
-        BY_SWARM.computeIfAbsent(swarm, first -> new Cached()).use(properties);
+        BY_SWARM.computeIfAbsent(swarm, _ -> new Cached()).use(properties);
       }
     } catch (ExtensionConfigurationException noKey) {
       // Spring cannot have cached a context without a key.
@@ -94,7 +94,7 @@ final class SpringContexts implements ContextCustomizerFactory {
         ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
       PropertyReads.install(context);
       if (swarm != null) {
-        BY_SWARM.computeIfAbsent(swarm, first -> new Cached()).contexts.add(configuration);
+        BY_SWARM.computeIfAbsent(swarm, _ -> new Cached()).contexts.add(configuration);
       }
     }
   }

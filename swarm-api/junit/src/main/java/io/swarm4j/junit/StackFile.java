@@ -86,7 +86,7 @@ record StackFile(
     variables.putAll(pairs("variables", test.variables()));
     // Marks the file as that of a test. The file cannot refer to a name with dots.
     variables.put(Disclosure.TEST_LABEL, "");
-    String name = name(files.get(0));
+    String name = name(files.getFirst());
     try {
       return Optional.of(read(test, files, name, variables, real, containers));
     } catch (ComposeException refused) {

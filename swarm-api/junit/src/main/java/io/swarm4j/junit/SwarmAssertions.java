@@ -53,7 +53,7 @@ public final class SwarmAssertions {
    * @throws AssertionError if the service does not reach that number in time
    */
   public static void assertRunning(Swarm swarm, String service, int tasks, Duration limit) {
-    if (!swarm.await(view -> running(swarm, service).size() == tasks, limit)) {
+    if (!swarm.await(_ -> running(swarm, service).size() == tasks, limit)) {
       throw new AssertionError(
           "service "
               + service
@@ -84,7 +84,7 @@ public final class SwarmAssertions {
    * @throws AssertionError if the node does not reach the state in time
    */
   public static void assertNode(Swarm swarm, String node, NodeState state, Duration limit) {
-    if (!swarm.await(view -> swarm.nodes().get(node).status().state() == state, limit)) {
+    if (!swarm.await(_ -> swarm.nodes().get(node).status().state() == state, limit)) {
       throw new AssertionError(
           "node "
               + node

@@ -362,7 +362,7 @@ public final class SwarmExtension
                 .getStore(NAMESPACE)
                 .getOrComputeIfAbsent(
                     owner.getUniqueId(),
-                    id -> ClassUse.begin(Contexts.annotation(owner).orElseThrow(), owner, false),
+                    _ -> ClassUse.begin(Contexts.annotation(owner).orElseThrow(), owner, false),
                     ClassUse.class)
                 .swarm());
   }

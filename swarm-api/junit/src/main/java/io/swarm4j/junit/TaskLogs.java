@@ -49,7 +49,7 @@ final class TaskLogs implements AutoCloseable {
    * when a fault powers it off.
    */
   void follow() {
-    streams.own(swarm.watchEvents((event, after) -> followNew(after)));
+    streams.own(swarm.watchEvents((_, after) -> followNew(after)));
     followNew(swarm.knownView());
   }
 
@@ -96,8 +96,8 @@ final class TaskLogs implements AutoCloseable {
     all.putAll(present.copy());
     return all.values().stream()
         .sorted(
-            Comparator.comparing((List<LogEntry> lines) -> lines.get(0).origin().name())
-                .thenComparing(lines -> lines.get(0).at()))
+            Comparator.comparing((List<LogEntry> lines) -> lines.getFirst().origin().name())
+                .thenComparing(lines -> lines.getFirst().at()))
         .toList();
   }
 
@@ -112,7 +112,7 @@ final class TaskLogs implements AutoCloseable {
     @Override
     public synchronized void entry(LogEntry entry) {
       ArrayDeque<LogEntry> lines =
-          byTask.computeIfAbsent(entry.origin().task(), task -> new ArrayDeque<>());
+          byTask.computeIfAbsent(entry.origin().task(), _ -> new ArrayDeque<>());
       lines.add(entry);
       if (lines.size() > KEPT_LINES) {
         lines.remove();

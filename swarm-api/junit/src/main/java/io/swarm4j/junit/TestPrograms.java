@@ -53,6 +53,6 @@ final class TestPrograms {
               + given.size()
               + " programs; give exactly one of jar, main, command and standIn");
     }
-    return given.get(0);
+    return given.getFirst();
   }
 }

@@ -174,7 +174,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
         ServiceMeters current = Objects.requireNonNull(services.get(after.id()));
         runs.computeIfAbsent(
             after.id(),
-            id -> new RunMeters(meters, after, current::areAllRunning, swarm.time()::now));
+            _ -> new RunMeters(meters, after, current::areAllRunning, swarm.time()::now));
       }
     }
   }

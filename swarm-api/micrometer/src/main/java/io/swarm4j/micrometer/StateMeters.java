@@ -82,7 +82,7 @@ final class StateMeters {
   private long open(Outcome outcome) {
     return view.services().stream()
         .filter(service -> !service.rollouts().isEmpty())
-        .filter(service -> service.rollouts().get(0).outcome() == outcome)
+        .filter(service -> service.rollouts().getFirst().outcome() == outcome)
         .count();
   }
 

@@ -83,7 +83,7 @@ final class TaskCounts {
     boolean down = node != null && node.status().state() == NodeState.DOWN;
     if (!down && !(reason instanceof Reason.NodeLost)) {
       byPhase
-          .computeIfAbsent(task.serviceId(), service -> new EnumMap<>(Phase.class))
+          .computeIfAbsent(task.serviceId(), _ -> new EnumMap<>(Phase.class))
           .merge(phase, 1, Integer::sum);
     }
   }

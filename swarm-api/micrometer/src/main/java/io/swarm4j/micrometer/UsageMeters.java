@@ -70,7 +70,7 @@ final class UsageMeters {
     for (String name : names) {
       scopes.computeIfAbsent(
           name,
-          same ->
+          _ ->
               register("swarm.scope", Tags.of("scope", name), report -> report.scopes().get(name)));
     }
   }

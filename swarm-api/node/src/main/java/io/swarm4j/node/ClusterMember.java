@@ -510,7 +510,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       return CompletableFuture.completedFuture(standing());
     }
     return meet(address, null)
-        .whenComplete((reply, failure) -> warnOnSecretMismatch(address, failure))
+        .whenComplete((_, failure) -> warnOnSecretMismatch(address, failure))
         .thenApply(Reply::standing);
   }
 
@@ -746,7 +746,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     // Checks again after catching up with the Raft log, before telling the calling node that it has
     // been replaced. This manager may be a deposed leader that does not know the calling node yet.
     return part.caughtUp()
-        .thenApply(now ->
+        .thenApply(_ ->
             new Reply(
                 MemberReplacement.isReplaced(part.view(), asker) ? own.replacingAsker() : own,
                 null));

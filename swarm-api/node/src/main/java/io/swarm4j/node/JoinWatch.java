@@ -47,7 +47,7 @@ final class JoinWatch implements AutoCloseable {
     member
         .addresses()
         .thenCompose(this::allAwaitALeader)
-        .exceptionally(unanswered -> false)
+        .exceptionally(_ -> false)
         .thenAccept(stalled -> {
           if (stalled) {
             abandon.accept(
@@ -62,7 +62,7 @@ final class JoinWatch implements AutoCloseable {
     List<CompletableFuture<Standing>> answers =
         addresses.stream().map(each -> member.ask(each).toCompletableFuture()).toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> answers.stream().map(CompletableFuture::join).toList())
+        .thenApply(_ -> answers.stream().map(CompletableFuture::join).toList())
         .thenApply(all -> hasEveryMember(all) && all.stream().allMatch(JoinWatch::awaitsALeader));
   }
 

@@ -68,7 +68,7 @@ final class NodeOperations {
   @FunctionalInterface
   interface Preparation {
     /** Leaves the components as they are, so that the node is usable as soon as it has started. */
-    Preparation NONE = fresh -> {};
+    Preparation NONE = _ -> {};
 
     void prepare(MemberNode fresh);
   }

@@ -68,7 +68,7 @@ final class RestoreCheck {
             CompletableFuture.completedFuture(HostPort.parse(address))
                 .thenCompose(member -> client.meet(member, greeting))
                 .thenAccept(reply -> answers.put(address, reply.standing()))
-                .exceptionally(silent -> null));
+                .exceptionally(_ -> null));
       }
       calls.forEach(CompletableFuture::join);
     } finally {

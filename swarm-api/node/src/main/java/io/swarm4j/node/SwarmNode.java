@@ -195,7 +195,7 @@ public final class SwarmNode implements AutoCloseable {
     return membership.isDone()
         ? membership.copy()
         : membership.whenCompleteAsync(
-            (done, failure) -> {}, run -> ThreadStarts.startOrWait(threads.newThread(run), time()));
+            (_, _) -> {}, run -> ThreadStarts.startOrWait(threads.newThread(run), time()));
   }
 
   private void requireUnconfigured() {

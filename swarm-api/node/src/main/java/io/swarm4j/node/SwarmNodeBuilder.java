@@ -906,7 +906,7 @@ public final class SwarmNodeBuilder {
    * @since 0.11.0
    */
   public SwarmNode rehearse(Path file, String key) {
-    new Recovery(Rehearsal.isolate(settings()), unlockKey).restore(file, key, swarm -> {});
+    new Recovery(Rehearsal.isolate(settings()), unlockKey).restore(file, key, _ -> {});
     return start();
   }
 

@@ -61,7 +61,7 @@ record SwarmSecurity(Host host, Time time, Consumer<Payload> awaitUnlockKey) {
   }
 
   private static String token(Authority authority, JoinSecret secret) {
-    return JoinToken.of(Certificates.parse(authority.root()).get(0), secret.secret()).text();
+    return JoinToken.of(Certificates.parse(authority.root()).getFirst(), secret.secret()).text();
   }
 
   String root() {

@@ -171,7 +171,7 @@ final class KnownPorts {
       reached = address(origin, reached);
     }
     reached = HOST.matcher(reached).replaceAll(found -> "$1" + address(origin, found.group(2)));
-    return beside ? LOCALHOST.matcher(reached).replaceAll("" + assigned().get(0)) : reached;
+    return beside ? LOCALHOST.matcher(reached).replaceAll("" + assigned().getFirst()) : reached;
   }
 
   /**
@@ -235,7 +235,7 @@ final class KnownPorts {
     if (addresses.size() != 1) {
       return Matcher.quoteReplacement(found.group());
     }
-    return (shared == null ? addresses.get(0) : "127.0.0.1") + ":" + onMachine(addresses, port);
+    return (shared == null ? addresses.getFirst() : "127.0.0.1") + ":" + onMachine(addresses, port);
   }
 
   /**
@@ -249,7 +249,7 @@ final class KnownPorts {
 
   private String address(String origin, String host) {
     List<Ip> addresses = addresses(origin, host);
-    return addresses.size() == 1 ? addresses.get(0).toString() : host;
+    return addresses.size() == 1 ? addresses.getFirst().toString() : host;
   }
 
   /**

@@ -29,7 +29,7 @@ final class LimitMark {
 
   private final Optional<Path> prlimit =
       Executables.find("prlimit", Path.of("/"), Executables.PATH)
-          .filter(any -> ProcFs.residentSetLimit("self").endsWith(" unlimited"));
+          .filter(_ -> ProcFs.residentSetLimit("self").endsWith(" unlimited"));
 
   /**
    * Whether the limit on file locks, which Linux ignores too, can be a second mark for the lease

@@ -70,7 +70,7 @@ final class ProbeCommandCheck {
 
   private void check(String where, Probe probe) {
     if (probe instanceof Probe.Exec exec) {
-      command(where, exec.command().get(0));
+      command(where, exec.command().getFirst());
     } else if (probe instanceof Probe.Shell shell) {
       Matcher line = FIRST_WORD.matcher(shell.line());
       if (line.matches() && !SHELL_WORDS.contains(line.group("word"))) {

@@ -177,7 +177,7 @@ final class ProcFs {
   private static Optional<String> socket(Path link) {
     try {
       String target = Files.readSymbolicLink(link).toString();
-      return Optional.of(target.replaceAll("\\D", "")).filter(any -> target.startsWith("socket:"));
+      return Optional.of(target.replaceAll("\\D", "")).filter(_ -> target.startsWith("socket:"));
     } catch (IOException closed) {
       return Optional.empty();
     }

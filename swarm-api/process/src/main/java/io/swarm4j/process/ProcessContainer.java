@@ -109,7 +109,7 @@ final class ProcessContainer extends SteppedContainer
   private volatile @Nullable TaskLauncher launch;
   private volatile @Nullable Process process;
   private volatile TaskExtension extension = TaskExtension.NONE;
-  private volatile Consumer<Reason> progress = reason -> {};
+  private volatile Consumer<Reason> progress = _ -> {};
 
   /** The latest pause or resumption, which the agent requests on its loop. */
   private CompletionStage<?> pausing = CompletableFuture.completedFuture(null);

@@ -107,7 +107,7 @@ public final class ProcessImages {
      *     or if the command is empty
      */
     public Builder image(String name, String... command) {
-      return image(name, List.of(command), image -> {});
+      return image(name, List.of(command), _ -> {});
     }
 
     /**

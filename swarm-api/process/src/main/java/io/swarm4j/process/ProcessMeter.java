@@ -58,8 +58,8 @@ final class ProcessMeter {
     Table(List<Accounted> all) {
       for (Accounted process : all) {
         byPid.put(process.pid(), process);
-        below.computeIfAbsent(process.parent(), pid -> new ArrayList<>()).add(process.pid());
-        below.computeIfAbsent(process.session(), pid -> new ArrayList<>()).add(process.pid());
+        below.computeIfAbsent(process.parent(), _ -> new ArrayList<>()).add(process.pid());
+        below.computeIfAbsent(process.session(), _ -> new ArrayList<>()).add(process.pid());
       }
     }
 

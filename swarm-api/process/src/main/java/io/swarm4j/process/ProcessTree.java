@@ -100,7 +100,7 @@ final class ProcessTree {
 
   /** Returns a process, its descendants, and the members of the sessions that they lead. */
   List<ProcessHandle> family(Process leader) {
-    return handles(members(leader, other -> false));
+    return handles(members(leader, _ -> false));
   }
 
   /** Returns the name of a signal in upper case and without the prefix {@code SIG}. */

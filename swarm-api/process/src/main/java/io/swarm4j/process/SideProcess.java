@@ -113,7 +113,7 @@ final class SideProcess {
       throws IOException, InterruptedException {
     ProbeOutput output = new ProbeOutput();
     ExecStreams streams = new ExecStreams(InputStream.nullInputStream(), output, output);
-    int code = run(ExecSpec.builder().command(command).build(), true, streams, process -> {});
+    int code = run(ExecSpec.builder().command(command).build(), true, streams, _ -> {});
     return new ProbeResult(code == 0, code, redact.apply(output.text()));
   }
 

@@ -31,7 +31,7 @@ record TaskCgroup(List<Path> folders) {
   List<Long> pids() {
     return folders.isEmpty()
         ? List.of()
-        : lines(folders.get(0).resolve("cgroup.procs")).stream().map(Long::valueOf).toList();
+        : lines(folders.getFirst().resolve("cgroup.procs")).stream().map(Long::valueOf).toList();
   }
 
   /** Returns whether the kernel has killed a process of the task because it ran out of memory. */

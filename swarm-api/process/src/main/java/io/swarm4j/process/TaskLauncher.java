@@ -116,7 +116,7 @@ final class TaskLauncher {
           .toListenOn(extension.hasOwnNetwork())
           .forEach((declared, actual) -> all.put("SWARM_PORT_" + declared, "" + actual));
     }
-    all.put("SWARM_TASK_ADDRESS", addresses.get(0));
+    all.put("SWARM_TASK_ADDRESS", addresses.getFirst());
     all.put("SWARM_TASK_ADDRESSES", String.join(" ", addresses));
     all.put("SWARM_TASK_ID", context.task().id().toString());
     all.put("SWARM_TASK_NAME", context.name());
@@ -128,7 +128,7 @@ final class TaskLauncher {
     all.put(MarkedProcess.VARIABLE, mark);
     extension.prepare(all);
     placeholders.putAll(all);
-    placeholders.compute("PORT", (name, any) -> port);
+    placeholders.compute("PORT", (_, _) -> port);
     all.replaceAll((name, value) ->
         value.equals(context.env().getOrDefault(name, image.env().get(name))) && !isParameter(name)
             ? mapped("its variable " + name, name, value, false)
@@ -289,8 +289,8 @@ final class TaskLauncher {
     if (!Files.isDirectory(dir)) {
       throw failed("working directory " + dir + " of " + context.name() + " does not exist");
     }
-    if (find(command.get(0)).isEmpty()) {
-      throw failed("no such command: " + command.get(0) + " (PATH is " + env.get("PATH") + ")");
+    if (find(command.getFirst()).isEmpty()) {
+      throw failed("no such command: " + command.getFirst() + " (PATH is " + env.get("PATH") + ")");
     }
     try {
       ProcessBuilder builder = builder(command);
@@ -298,8 +298,8 @@ final class TaskLauncher {
           spec().openStdin() ? builder : builder.redirectInput(NULL_DEVICE.toFile()));
     } catch (IOException failure) {
       throw new TaskFailure(
-          new Reason.StartFailed(command.get(0) + ": " + failure.getMessage()),
-          "command " + command.get(0) + " cannot be started: " + failure.getMessage(),
+          new Reason.StartFailed(command.getFirst() + ": " + failure.getMessage()),
+          "command " + command.getFirst() + " cannot be started: " + failure.getMessage(),
           failure);
     }
   }
@@ -330,7 +330,7 @@ final class TaskLauncher {
                     given.stream().skip(1).map(this::withPlaceholders))
                 .toList();
     NativeEncoding.OF_THIS_JVM.requireEncodable(words, spec.env());
-    if (find(words.get(0)).isEmpty()) {
+    if (find(words.getFirst()).isEmpty()) {
       return Optional.empty();
     }
     ProcessBuilder builder = builder(terminal == null ? words : terminal.wrap(words, spec.size()));

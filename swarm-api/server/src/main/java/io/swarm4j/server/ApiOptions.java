@@ -82,7 +82,7 @@ final class ApiOptions {
     }
     names().forEach(builder::hostName);
     EngineApi api = builder.start();
-    out.println("API with TLS: " + api.hosts().get(0));
+    out.println("API with TLS: " + api.hosts().getFirst());
     return api;
   }
 

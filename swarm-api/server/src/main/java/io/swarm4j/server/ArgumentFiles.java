@@ -49,7 +49,7 @@ final class ArgumentFiles {
   }
 
   private void add(String argument) {
-    String option = expanded.isEmpty() ? "" : expanded.get(expanded.size() - 1);
+    String option = expanded.isEmpty() ? "" : expanded.getLast();
     if (argument.startsWith("@@")) {
       expanded.add(argument.substring(1));
     } else if (!namesFile(argument)) {

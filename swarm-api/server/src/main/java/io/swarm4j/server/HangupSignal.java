@@ -22,7 +22,7 @@ final class HangupSignal {
           Proxy.newProxyInstance(
               HangupSignal.class.getClassLoader(),
               new Class<?>[] {handler},
-              (self, method, arguments) -> {
+              (_, method, arguments) -> {
                 if (method.getDeclaringClass() == Object.class) {
                   return method.invoke(action, arguments);
                 }

@@ -68,7 +68,7 @@ final class NodeSocket {
       builder.unixSocket(forTasks.path());
     }
     EngineApi api = builder.start();
-    out.println("export DOCKER_HOST=" + api.hosts().get(0));
+    out.println("export DOCKER_HOST=" + api.hosts().getFirst());
     if (forTasks == null) {
       return api;
     }

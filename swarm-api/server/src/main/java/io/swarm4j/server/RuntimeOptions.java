@@ -206,9 +206,9 @@ final class RuntimeOptions {
               .swarmSocket(socket));
     } else if (kind(images) == RuntimeKind.PROCESS) {
       builder.runtime(
-          (options, time, loop) -> ProcessRuntime.builder(time, data.resolve("runtime")).build());
+          (_, time, _) -> ProcessRuntime.builder(time, data.resolve("runtime")).build());
     } else if (engine != null) {
-      builder.runtime((options, time, loop) ->
+      builder.runtime((_, time, _) ->
           withCommonOptions(DockerRuntime.builder(time, owner(data)), data)
               .engine(engine)
               .networking(ContainerNetworking.bridge())

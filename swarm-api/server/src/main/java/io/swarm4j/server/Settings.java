@@ -155,7 +155,7 @@ final class Settings implements IParameterPreprocessor {
             Collectors.toMap(
                 option -> option.longestName().substring(2),
                 option -> option,
-                (a, b) -> a,
+                (a, _) -> a,
                 TreeMap::new));
   }
 

@@ -47,7 +47,7 @@ public final class StackFiles {
    * {@code swarm} if there are no files.
    */
   public String name() {
-    return stack != null ? stack : files.isEmpty() ? "swarm" : nameOf(files.get(0));
+    return stack != null ? stack : files.isEmpty() ? "swarm" : nameOf(files.getFirst());
   }
 
   /**

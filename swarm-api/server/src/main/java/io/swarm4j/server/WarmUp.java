@@ -54,7 +54,7 @@ final class WarmUp {
     if (args.length > 0 && args[0].equals(WORKER)) {
       // The settings come from standard input, because they contain a join token.
       String settings = new String(System.in.readAllBytes(), UTF_8);
-      new WarmUp(Path.of(args[1]), List.of()).run("w2", settings, (node, signal) -> {});
+      new WarmUp(Path.of(args[1]), List.of()).run("w2", settings, (_, _) -> {});
     } else {
       try (TemporaryFolder folder = TemporaryFolder.create()) {
         WarmUp swarm = new WarmUp(folder.path(), List.of(args));
@@ -74,7 +74,7 @@ final class WarmUp {
     useService(socket("m1"));
     String settings =
         "docker-host = unix://" + socket("m1").toUri().getRawPath() + join(first, NodeRole.WORKER);
-    run("w1", settings, (node, signal) -> {});
+    run("w1", settings, (_, _) -> {});
     if (!workerJvm.isEmpty()) {
       runWorkerApart(settings);
     }
@@ -112,7 +112,7 @@ final class WarmUp {
   }
 
   private void addManager(SwarmNode first, ShutdownSignal unused) throws Exception {
-    run("m2", "runtime = process" + join(first, NodeRole.MANAGER), (node, signal) -> {});
+    run("m2", "runtime = process" + join(first, NodeRole.MANAGER), (_, _) -> {});
   }
 
   private static String join(SwarmNode first, NodeRole role) {

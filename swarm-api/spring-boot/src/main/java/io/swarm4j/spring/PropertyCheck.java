@@ -107,7 +107,7 @@ final class PropertyCheck {
       }
     }
     int root = words.indexOf(ROOT);
-    if (root < 0 || (root > 0 && !words.get(0).equals("spring"))) {
+    if (root < 0 || (root > 0 && !words.getFirst().equals("spring"))) {
       return outsideOfRoot(words, fromSystem);
     } else if (root == words.size() - 1) {
       return null;

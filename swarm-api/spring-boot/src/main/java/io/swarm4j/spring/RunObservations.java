@@ -34,7 +34,7 @@ final class RunObservations {
   String send(String job) {
     Map<String, String> headers = new TreeMap<>();
     SenderContext<Map<String, String>> context =
-        new SenderContext<>((carrier, key, value) -> headers.put(key, value));
+        new SenderContext<>((_, key, value) -> headers.put(key, value));
     context.setCarrier(headers);
     Observation.createNotStarted("swarm.worker.send", () -> context, registry)
         .contextualName("call " + job)

@@ -168,7 +168,7 @@ class SwarmClusterAutoConfiguration {
     BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, Program.class).forEach(builder::image);
     beans.getBeanProvider(Workers.class).orderedStream().forEach(builder::declare);
     if (lifecycle.hasWorkers()) {
-      builder.addRuntime((node, time, loop) -> new StartingApplication(lifecycle::hasStarted));
+      builder.addRuntime((_, _, _) -> new StartingApplication(lifecycle::hasStarted));
     }
     return builder;
   }

@@ -81,7 +81,7 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
     this.bean = bean;
     this.method = method;
     List<Annotation> all = annotations(method);
-    this.annotation = all.get(0);
+    this.annotation = all.getFirst();
     require(
         all.size() == 1,
         "a method can be only one kind of worker; remove all but one of its worker annotations");

@@ -9,7 +9,7 @@ import java.util.List;
 @FunctionalInterface
 public interface BalancedConnections {
   /** An instance without any counts, for a process that has no load balancer. */
-  BalancedConnections NONE = all -> List.of();
+  BalancedConnections NONE = _ -> List.of();
 
   /**
    * Returns the load balancer's connection counts for each task. The count of new connections

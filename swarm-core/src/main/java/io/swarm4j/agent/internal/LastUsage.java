@@ -51,7 +51,7 @@ public final class LastUsage {
         Duration.ofMillis(pause),
         () -> {
           if (running.getAsBoolean()) {
-            job.usage().whenComplete((usage, failure) -> follow(job, loop, running, age + pause));
+            job.usage().whenComplete((_, _) -> follow(job, loop, running, age + pause));
           }
         });
   }

@@ -116,9 +116,7 @@ public record MarkedProcesses(String file, String mark, String variable, String 
       List<Long> found = find();
       for (long pid : found) {
         // The second check excludes a process that has reused the id since the search.
-        ProcessHandle.of(pid)
-            .filter(process -> includes(pid))
-            .ifPresent(ProcessHandle::destroyForcibly);
+        ProcessHandle.of(pid).filter(_ -> includes(pid)).ifPresent(ProcessHandle::destroyForcibly);
       }
       return !found.isEmpty();
     } catch (IOException unknown) {

@@ -78,7 +78,7 @@ public final class MountedShares {
         Files.find(
             Files.isDirectory(path) ? path.resolve(".") : path,
             Integer.MAX_VALUE,
-            (file, kind) -> !kind.isDirectory())) {
+            (_, kind) -> !kind.isDirectory())) {
       if (files.findAny().isEmpty()) {
         throw missing(mount, "is empty");
       }

@@ -71,8 +71,8 @@ public final class TaskConnection {
     CompletableFuture<Integer> sent = work.call(() -> send(streams.stdin(), socket));
     CompletableFuture<Integer> exit =
         work.call(() -> receive(socket, streams.stdout()))
-            .thenCompose(received -> sent)
-            .whenComplete((done, failure) -> close(socket));
+            .thenCompose(_ -> sent)
+            .whenComplete((_, _) -> close(socket));
     return Interaction.of(exit, () -> close(socket));
   }
 

@@ -109,7 +109,7 @@ final class ExecutorTrace {
         case WRITE_FIELD -> assign(fields, step.variable(), previous);
         case READ_FIELD -> {
           if (isExecutor(step.descriptor())) {
-            value = fields.computeIfAbsent(step.variable(), existing -> false);
+            value = fields.computeIfAbsent(step.variable(), _ -> false);
           }
         }
         case CAST -> {
@@ -167,7 +167,7 @@ final class ExecutorTrace {
       number += type.equals("J") || type.equals("D") ? 2 : 1;
     }
     if (locals.size() > 1) {
-      locals.replaceAll((local, ambiguous) -> false);
+      locals.replaceAll((_, _) -> false);
     }
     return locals;
   }

@@ -100,8 +100,8 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder, O
   private volatile @Nullable Entry image;
   private volatile @Nullable LiveTask live;
   private volatile BooleanSupplier leaseHeld = () -> true;
-  private volatile Consumer<String> onLinger = why -> {};
-  private volatile Consumer<Reason> onProgress = reason -> {};
+  private volatile Consumer<String> onLinger = _ -> {};
+  private volatile Consumer<Reason> onProgress = _ -> {};
 
   // The following fields are accessed only on the runtime's event loop.
   private final CompletableFuture<Void> slotFree = new CompletableFuture<>();
@@ -201,7 +201,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder, O
     live = started;
     CompletableFuture<@Nullable Void> serving = started.start(code);
     Timer patience = loop().schedule(LISTEN_LIMIT, () -> serving.complete(null));
-    return serving.thenApply(done -> {
+    return serving.thenApply(_ -> {
       patience.cancel();
       ports.addAll(started.ports());
       return new ContainerStatus(
@@ -240,7 +240,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder, O
     if (spec().command().isEmpty()) {
       return found.code();
     }
-    String name = spec().command().get(0);
+    String name = spec().command().getFirst();
     JvmCommand command = found.commands().get(name);
     if (command == null) {
       String text =
@@ -268,7 +268,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder, O
   private List<String> args() {
     List<String> all = new ArrayList<>(spec().command());
     if (!all.isEmpty()) {
-      all.remove(0);
+      all.removeFirst();
     }
     all.addAll(spec().args());
     return List.copyOf(all);
@@ -517,7 +517,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder, O
                         () ->
                             code.completeExceptionally(
                                 refusal("the command's thread ignores its interrupt")));
-            Callbacks.whenComplete(code, (result, failure) -> late.cancel());
+            Callbacks.whenComplete(code, (_, _) -> late.cancel());
           }
         };
     return Interaction.of(code.minimalCompletionStage(), end);

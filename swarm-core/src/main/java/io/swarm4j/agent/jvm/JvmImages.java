@@ -101,7 +101,7 @@ public final class JvmImages {
      *     registered
      */
     public Builder image(String name, JvmImage code) {
-      return image(name, code, image -> {});
+      return image(name, code, _ -> {});
     }
 
     /**

@@ -92,7 +92,7 @@ final class JvmShell {
   }
 
   private static boolean isExit(List<String> words) {
-    return !words.isEmpty() && words.get(0).equals("exit");
+    return !words.isEmpty() && words.getFirst().equals("exit");
   }
 
   private static boolean runs(String joint, int code) {
@@ -104,7 +104,7 @@ final class JvmShell {
     if (words.isEmpty()) {
       return 0;
     }
-    String name = words.get(0);
+    String name = words.getFirst();
     List<String> args = List.copyOf(words.subList(1, words.size()));
     JvmCommand command = commands.get(name);
     if (command != null) {

@@ -100,7 +100,7 @@ public interface JvmTask {
 
   /** {@return the first of this task's {@linkplain #addresses addresses}} */
   default InetAddress address() {
-    return addresses().get(0);
+    return addresses().getFirst();
   }
 
   /**
@@ -113,7 +113,7 @@ public interface JvmTask {
    * @throws IOException if the port cannot be opened
    */
   default ServerSocketChannel listen(int port) throws IOException {
-    return listenAll(port).get(0);
+    return listenAll(port).getFirst();
   }
 
   /**
@@ -172,7 +172,7 @@ public interface JvmTask {
    * @throws UnknownHostException if the name is unknown on the task's networks
    */
   default InetAddress resolve(String host) throws UnknownHostException {
-    return resolveAll(host).get(0);
+    return resolveAll(host).getFirst();
   }
 
   /**

@@ -31,7 +31,7 @@ final class Listeners {
   private final TreeSet<Integer> ports = new TreeSet<>();
   private final CompletableFuture<@Nullable Void> serving = new CompletableFuture<>();
   private final Set<ServedSocket> connections = ConcurrentHashMap.newKeySet();
-  private Consumer<Integer> onPort = port -> {};
+  private Consumer<Integer> onPort = _ -> {};
 
   /**
    * The task's sockets during a simulated power failure, or null if none is being simulated. A

@@ -602,7 +602,7 @@ final class LiveTask implements JvmTask, StopState {
   @Override
   public void onSignal(String signal, Runnable hook) {
     synchronized (lock) {
-      signalHooks.computeIfAbsent(signalName(signal), name -> new ArrayList<>()).add(hook);
+      signalHooks.computeIfAbsent(signalName(signal), _ -> new ArrayList<>()).add(hook);
     }
   }
 

@@ -82,7 +82,7 @@ final class Peers {
         addresses.stream()
             .filter(address -> shared == null || shared.find(Ip.of(address), port) != null)
             .findFirst()
-            .orElse(addresses.get(0));
+            .orElse(addresses.getFirst());
     return new InetSocketAddress(chosen, port);
   }
 }

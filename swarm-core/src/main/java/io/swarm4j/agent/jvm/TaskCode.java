@@ -86,7 +86,7 @@ final class TaskCode {
     if (own.isEmpty() || !isEntry(callers.subList(own.size() - 1, callers.size()))) {
       return false;
     }
-    Class<?> user = own.get(0).getDeclaringClass();
+    Class<?> user = own.getFirst().getDeclaringClass();
     ExecutorTrace trace =
         new ExecutorTrace(
             name -> read(user, name),
@@ -122,7 +122,7 @@ final class TaskCode {
 
   /** Checks whether the first frame runs for the task, rather than as a callback of a library. */
   private boolean isEntry(List<StackFrame> frames) {
-    Class<?> type = frames.get(0).getDeclaringClass();
+    Class<?> type = frames.getFirst().getDeclaringClass();
     return frames.stream().skip(1).allMatch(frame -> frame.getClassName().startsWith(SWARM))
         || origins.stream()
             .anyMatch(origin ->

@@ -257,11 +257,11 @@ final class Teardown {
   private static void await(Snapshot census, List<ExecutorService> executors, long millis)
       throws InterruptedException {
     if (!census.working().isEmpty()) {
-      census.working().get(0).join(millis);
+      census.working().getFirst().join(millis);
     } else if (!executors.isEmpty()) {
-      executors.get(0).awaitTermination(millis, TimeUnit.MILLISECONDS);
+      executors.getFirst().awaitTermination(millis, TimeUnit.MILLISECONDS);
     } else if (!census.idle().isEmpty()) {
-      census.idle().get(0).join(Math.min(millis, SETTLING.toMillis()));
+      census.idle().getFirst().join(Math.min(millis, SETTLING.toMillis()));
     }
   }
 

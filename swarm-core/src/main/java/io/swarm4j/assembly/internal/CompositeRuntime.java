@@ -60,7 +60,7 @@ public final class CompositeRuntime implements Runtime, VolumeStorage.Provider {
       endAll(made, Runtime::close);
       throw failure;
     }
-    return made.size() == 1 ? made.get(0) : new CompositeRuntime(made);
+    return made.size() == 1 ? made.getFirst() : new CompositeRuntime(made);
   }
 
   /**
@@ -73,7 +73,7 @@ public final class CompositeRuntime implements Runtime, VolumeStorage.Provider {
   public NodeDescription describe() {
     List<NodeDescription> all = runtimes.stream().map(Runtime::describe).toList();
     Optional<NodeDescription> pulling = all.stream().filter(CompositeRuntime::pulls).findFirst();
-    NodeDescription main = pulling.orElse(all.get(0));
+    NodeDescription main = pulling.orElse(all.getFirst());
     Map<String, String> labels = new LinkedHashMap<>();
     all.forEach(each -> labels.putAll(each.engineLabels()));
     labels.putAll(JavaImages.labels(all));
@@ -98,7 +98,7 @@ public final class CompositeRuntime implements Runtime, VolumeStorage.Provider {
 
   private Runtime runtimeOf(String reference) {
     String image = ImageSupport.normalized(reference);
-    Runtime chosen = runtimes.get(0);
+    Runtime chosen = runtimes.getFirst();
     ImageSupport best = ImageSupport.LACKS;
     for (Runtime runtime : runtimes) {
       ImageSupport support = ImageSupport.of(runtime.describe().images(), image);
@@ -133,7 +133,7 @@ public final class CompositeRuntime implements Runtime, VolumeStorage.Provider {
 
   @Override
   public CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
-    return fromAll(runtime -> runtime.deleteVolumes(scope, name).thenApply(done -> List.of()));
+    return fromAll(runtime -> runtime.deleteVolumes(scope, name).thenApply(_ -> List.of()));
   }
 
   @Override
@@ -243,7 +243,7 @@ public final class CompositeRuntime implements Runtime, VolumeStorage.Provider {
   private static void endAll(List<Runtime> open, Consumer<Runtime> end) {
     if (!open.isEmpty()) {
       try {
-        end.accept(open.get(0));
+        end.accept(open.getFirst());
       } finally {
         endAll(open.subList(1, open.size()), end);
       }

@@ -118,7 +118,7 @@ public final class ManagerAssembly implements AutoCloseable {
   public Optional<String> clockTrouble() {
     Optional<String> problem =
         loop instanceof SwarmClock clock ? clock.disagreement() : Optional.empty();
-    return problem.filter(text ->
+    return problem.filter(_ ->
         manager.store().view().services().stream()
             .anyMatch(service ->
                 !service.isRemoved() && service.spec().effectiveJob().schedule() != null));

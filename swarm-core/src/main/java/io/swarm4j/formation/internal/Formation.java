@@ -258,7 +258,9 @@ public final class Formation {
     if (found.isEmpty() && own.phase() != Phase.FORMED) {
       MemberList list = own.members();
       String awaited =
-          list.dns() ? list.size() + " members at " + list.entries().get(0) : "the members " + list;
+          list.dns()
+              ? list.size() + " members at " + list.entries().getFirst()
+              : "the members " + list;
       found.add("waits for " + awaited + " to form the cluster");
     }
     return found;
@@ -308,7 +310,7 @@ public final class Formation {
       peers.put(member.standing().members().toString(), unresolved);
     } else {
       peers.keySet().retainAll(addresses);
-      addresses.forEach(address -> ask(address, peers.computeIfAbsent(address, any -> new Peer())));
+      addresses.forEach(address -> ask(address, peers.computeIfAbsent(address, _ -> new Peer())));
     }
     decide();
   }
@@ -421,14 +423,14 @@ public final class Formation {
 
   private void act(Supplier<CompletionStage<?>> step) {
     acting = true;
-    step.get().whenComplete((done, failed) -> loop.execute(() -> acted(failed)));
+    step.get().whenComplete((_, failed) -> loop.execute(() -> acted(failed)));
   }
 
   private void acted(@Nullable Throwable failed) {
     acting = false;
     long own = member.standing().instance();
-    peers.replaceAll((address, peer) ->
-        peer.answer != null && peer.answer.instance() == own ? peer : new Peer());
+    peers.replaceAll(
+        (_, peer) -> peer.answer != null && peer.answer.instance() == own ? peer : new Peer());
     String before = failure;
     failure = failed == null ? null : reason(failed);
     lastResponses = new Heard(lastResponses.answers(), lastResponses.silent(), failure);
@@ -469,7 +471,7 @@ public final class Formation {
 
   private Survey survey(Standing own, Heard heard) {
     SortedMap<String, Standing> answers = new TreeMap<>(heard.answers());
-    answers.replaceAll((address, each) -> each.instance() == own.instance() ? own : each);
+    answers.replaceAll((_, each) -> each.instance() == own.instance() ? own : each);
     SortedMap<String, String> silent = new TreeMap<>(heard.silent());
     if (answers.isEmpty() && silent.isEmpty()) {
       own.members().entries().forEach(entry -> silent.put(entry, NOT_ASKED));

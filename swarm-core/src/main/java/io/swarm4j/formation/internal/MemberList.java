@@ -43,6 +43,6 @@ public record MemberList(List<String> entries, int size, boolean dns) {
 
   @Override
   public String toString() {
-    return dns ? size + " at " + entries.get(0) : entries.toString();
+    return dns ? size + " at " + entries.getFirst() : entries.toString();
   }
 }

@@ -255,7 +255,7 @@ public final class MemberReplacement {
 
   private static NodeSpec labelled(NodeSpec spec, @Nullable String value) {
     Map<String, String> labels = new HashMap<>(spec.labels());
-    labels.compute(REPLACED, (key, old) -> value);
+    labels.compute(REPLACED, (_, _) -> value);
     return spec.withLabels(labels);
   }
 }

@@ -169,7 +169,7 @@ record Survey(
                 + " directory or a new one");
       }
     });
-    rivals(any -> true).ifPresent(found::add);
+    rivals(_ -> true).ifPresent(found::add);
     return found;
   }
 
@@ -182,7 +182,7 @@ record Survey(
     Map<String, List<String>> others = new TreeMap<>();
     answers.forEach((address, each) -> {
       if (each.phase() == Phase.FORMED && !each.swarm().equals(own.swarm()) && each.isLed()) {
-        others.computeIfAbsent(each.swarm(), any -> new ArrayList<>()).add(address);
+        others.computeIfAbsent(each.swarm(), _ -> new ArrayList<>()).add(address);
       }
     });
     return others.entrySet().stream()
@@ -262,7 +262,7 @@ record Survey(
           + " more of "
           + members.size()
           + " members: "
-          + members.entries().get(0)
+          + members.entries().getFirst()
           + " resolves to "
           + answers.keySet()
           + (ownAddress() == null
@@ -299,7 +299,7 @@ record Survey(
   }
 
   private long instances() {
-    return count(any -> true);
+    return count(_ -> true);
   }
 
   private long count(Predicate<Standing> test) {

@@ -325,7 +325,7 @@ public final class Disclosure {
               + " (run 'docker service ps' to see the error)";
     }
     String text = causes;
-    return withoutCheckOutput(Redactor.withTexts(status, any -> text));
+    return withoutCheckOutput(Redactor.withTexts(status, _ -> text));
   }
 
   /** Returns a copy of the status whose reason does not contain the output of a health check. */

@@ -72,7 +72,7 @@ public final class FenceLabels {
     List<String> names = new ArrayList<>();
     for (String name : path.split("/", -1)) {
       if (name.equals("..") && !names.isEmpty()) {
-        names.remove(names.size() - 1);
+        names.removeLast();
       } else if (!name.isEmpty() && !name.equals(".")) {
         names.add(name + "/");
       }

@@ -28,7 +28,7 @@ public final class ImageLabels {
   /** Returns the spec with or without the label. */
   public static ServiceSpec withCheck(ServiceSpec spec, boolean checks) {
     Map<String, String> labels = new TreeMap<>(spec.labels());
-    labels.compute(CHECK_REPOSITORY, (key, former) -> checks ? "true" : null);
+    labels.compute(CHECK_REPOSITORY, (_, _) -> checks ? "true" : null);
     return labels.equals(spec.labels()) ? spec : spec.withLabels(labels);
   }
 }

@@ -95,7 +95,7 @@ final class Quotations {
     for (int i = 0; i < letters.chars().length(); i++) {
       window = shift(window, letters.chars().charAt(i));
       if (i >= PART - 1) {
-        windows.computeIfAbsent(window, first -> new ArrayList<>()).add(i - PART + 1);
+        windows.computeIfAbsent(window, _ -> new ArrayList<>()).add(i - PART + 1);
         filter.set(bucket(window));
       }
     }

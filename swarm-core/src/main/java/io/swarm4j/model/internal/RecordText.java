@@ -35,7 +35,7 @@ public final class RecordText {
       };
 
   private static final RecordText SHOWN = new RecordText(Disclosure::shows);
-  private static final RecordText WHOLE = new RecordText(field -> true);
+  private static final RecordText WHOLE = new RecordText(_ -> true);
 
   private final Predicate<RecordComponent> shows;
 

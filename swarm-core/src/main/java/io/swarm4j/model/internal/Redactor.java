@@ -88,8 +88,8 @@ public final class Redactor {
     Redactor redactor = of(spec, Disclosure::quotes);
     ContainerSpec container = spec.task().container();
     List<String> words = container.command().isEmpty() ? container.args() : container.command();
-    if (!words.isEmpty() && PROGRAM.matcher(words.get(0)).matches()) {
-      redactor.shown.add(words.get(0));
+    if (!words.isEmpty() && PROGRAM.matcher(words.getFirst()).matches()) {
+      redactor.shown.add(words.getFirst());
     }
     return redactor;
   }

@@ -42,7 +42,7 @@ public record ScheduleDelay(Duration lag, String cause, List<Task> stuck) {
         || WorkerLabels.isPaused(service.spec())) {
       return new ScheduleDelay(Duration.ZERO, "", stuck);
     }
-    JobRun oldest = active.get(active.size() - 1);
+    JobRun oldest = active.getLast();
     String run = "run " + oldest.iteration();
     boolean begun = tasks.stream().anyMatch(task -> hasBegun(task, oldest));
     boolean overdue = oldest.startedAt().plus(START_ALLOWANCE).isBefore(now);
@@ -61,7 +61,7 @@ public record ScheduleDelay(Duration lag, String cause, List<Task> stuck) {
     }
     String busy = run + " has been active since " + oldest.startedAt();
     if (!status.waiting().isEmpty()) {
-      Instant due = status.waiting().get(0);
+      Instant due = status.waiting().getFirst();
       int count = status.waiting().size();
       // The status lists only the first runs of a backlog, and the log has stated its size.
       boolean backlog =
@@ -77,7 +77,7 @@ public record ScheduleDelay(Duration lag, String cause, List<Task> stuck) {
               + (backlog ? " and missed runs (skipMissedRuns)" : ""),
           stuck);
     }
-    if (status.runs().get(0).state() == JobRun.State.SKIPPED) {
+    if (status.runs().getFirst().state() == JobRun.State.SKIPPED) {
       return new ScheduleDelay(
           since(oldest.startedAt(), now), "due times are skipped, because " + busy, stuck);
     }

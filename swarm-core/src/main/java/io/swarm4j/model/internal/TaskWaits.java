@@ -33,7 +33,7 @@ public final class TaskWaits {
   public static boolean isWaitingForHome(Task task) {
     return task.status().reason() instanceof Reason.NoSuitableNode why
         && why.verdicts().size() == 1
-        && why.verdicts().get(0).filter().equals(HOME);
+        && why.verdicts().getFirst().filter().equals(HOME);
   }
 
   /** Returns whether the task waits on its node until a local volume holds its data. */

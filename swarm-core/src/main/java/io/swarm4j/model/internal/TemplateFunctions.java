@@ -44,24 +44,24 @@ public final class TemplateFunctions {
    */
   public static Object apply(String name, List<Object> arguments) {
     return switch (name) {
-      case "not" -> !isTrue(count(name, arguments, 1, 1).get(0));
+      case "not" -> !isTrue(count(name, arguments, 1, 1).getFirst());
       case "eq" ->
           count(name, arguments, 2, Integer.MAX_VALUE).stream()
               .skip(1)
-              .anyMatch(other -> compare(arguments.get(0), other) == 0);
+              .anyMatch(other -> compare(arguments.getFirst(), other) == 0);
       case "ne" -> compare(name, arguments) != 0;
       case "lt" -> compare(name, arguments) < 0;
       case "le" -> compare(name, arguments) <= 0;
       case "gt" -> compare(name, arguments) > 0;
       case "ge" -> compare(name, arguments) >= 0;
-      case "len" -> length(count(name, arguments, 1, 1).get(0));
+      case "len" -> length(count(name, arguments, 1, 1).getFirst());
       case "index" -> index(count(name, arguments, 2, 2));
       case "slice" -> slice(count(name, arguments, 1, 3));
       case "join" ->
           count(name, arguments, 1, Integer.MAX_VALUE).stream()
               .skip(1)
               .map(TemplateFunctions::string)
-              .collect(Collectors.joining(string(arguments.get(0))));
+              .collect(Collectors.joining(string(arguments.getFirst())));
       case "print" -> print(arguments);
       case "println" ->
           arguments.stream()
@@ -109,7 +109,7 @@ public final class TemplateFunctions {
   }
 
   private static int compare(String name, List<Object> arguments) {
-    return compare(count(name, arguments, 2, 2).get(0), arguments.get(1));
+    return compare(count(name, arguments, 2, 2).getFirst(), arguments.get(1));
   }
 
   private static int compare(Object left, Object right) {

@@ -50,7 +50,7 @@ public final class WorkerLabels {
   /** Returns a copy of the spec with the label set, or without the label if the value is null. */
   public static ServiceSpec with(ServiceSpec spec, String label, @Nullable String value) {
     Map<String, String> labels = new TreeMap<>(spec.labels());
-    labels.compute(label, (key, old) -> value);
+    labels.compute(label, (_, _) -> value);
     return spec.withLabels(labels);
   }
 

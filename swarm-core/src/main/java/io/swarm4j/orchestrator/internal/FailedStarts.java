@@ -52,7 +52,7 @@ public final class FailedStarts {
 
   /** Returns the time at which a paused update or rollback has paused. */
   public static Instant pausedAt(Service service, UpdateStatus status) {
-    Instant ended = service.rollouts().isEmpty() ? null : service.rollouts().get(0).endedAt();
+    Instant ended = service.rollouts().isEmpty() ? null : service.rollouts().getFirst().endedAt();
     return Objects.requireNonNullElse(ended, status.startedAt());
   }
 

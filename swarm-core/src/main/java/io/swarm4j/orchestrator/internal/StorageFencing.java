@@ -117,8 +117,8 @@ public final class StorageFencing implements Reconciler {
     }
     control
         .committed()
-        .thenCompose(done -> run(arguments))
-        .exceptionally(fault -> "the last attempt was interrupted")
+        .thenCompose(_ -> run(arguments))
+        .exceptionally(_ -> "the last attempt was interrupted")
         .thenAcceptAsync(result -> finished(expired, id, marks, number, result), loop);
   }
 
@@ -167,7 +167,7 @@ public final class StorageFencing implements Reconciler {
     Node node = tx.node(id);
     if (node != null) {
       Map<String, String> labels = new TreeMap<>(node.spec().labels());
-      labels.compute(FenceLabels.FENCED, (key, former) -> value);
+      labels.compute(FenceLabels.FENCED, (_, _) -> value);
       tx.put(node.withSpec(node.spec().withLabels(labels)));
     }
   }

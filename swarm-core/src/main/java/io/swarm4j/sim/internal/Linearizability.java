@@ -131,7 +131,8 @@ final class Linearizability {
       }
     }
     returns.sort(Comparator.comparingLong(i -> calls.get(i).ended()));
-    Position start = new Position(Register.initial(calls.get(0).operation().kind()), new BitSet());
+    Position start =
+        new Position(Register.initial(calls.getFirst().operation().kind()), new BitSet());
     List<Configuration> possible = List.of(new Configuration(start, new BitSet()));
     BitSet open = new BitSet();
     int begun = 0;
@@ -219,7 +220,7 @@ final class Linearizability {
      * subset of those calls. Existing candidates that the new one makes redundant are removed.
      */
     boolean add(Configuration fresh) {
-      List<BitSet> known = used.computeIfAbsent(fresh.position(), any -> new ArrayList<>());
+      List<BitSet> known = used.computeIfAbsent(fresh.position(), _ -> new ArrayList<>());
       if (known.stream().anyMatch(other -> contains(fresh.used(), other))) {
         return false;
       }

@@ -55,7 +55,7 @@ public final class Workload {
   public Workload(List<Kind> kinds, Chance chance) {
     this.kinds = List.copyOf(kinds);
     this.chance = chance;
-    this.kind = kinds.get(0);
+    this.kind = kinds.getFirst();
   }
 
   /**
@@ -109,7 +109,7 @@ public final class Workload {
     Map<String, List<Call>> byRegister = new TreeMap<>();
     for (Call call : calls.values()) {
       if (!call.isUnknown() || call.operation().type() != Type.READ) {
-        byRegister.computeIfAbsent(call.operation().register(), any -> new ArrayList<>()).add(call);
+        byRegister.computeIfAbsent(call.operation().register(), _ -> new ArrayList<>()).add(call);
       }
     }
     return byRegister.values().stream()

@@ -236,7 +236,7 @@ public final class DurableLog implements Log {
                 stopped(open, target, why);
               }
             })
-            .thenAccept(index -> {
+            .thenAccept(_ -> {
               delivered = entry.revision();
               target.committed(entry);
               unsnapshotted += bytes.length;
@@ -514,7 +514,7 @@ public final class DurableLog implements Log {
     }
 
     private long lastRevision() {
-      return entries.isEmpty() ? state.revision() : entries.get(entries.size() - 1).revision();
+      return entries.isEmpty() ? state.revision() : entries.getLast().revision();
     }
   }
 }

@@ -22,7 +22,7 @@ final class Snapshots {
       out.finish();
       file.force(true);
     }
-    read(disk, unfinished, index, (at, itsTerm, state) -> state.drain());
+    read(disk, unfinished, index, (_, _, state) -> state.drain());
     disk.rename(unfinished, name);
     disk.sync();
   }
@@ -33,7 +33,7 @@ final class Snapshots {
    * @throws DamageException if any part of the snapshot is damaged
    */
   static void verify(Disk disk, long index) throws IOException {
-    read(disk, FileNames.snapshot(index), index, (at, term, state) -> state.drain());
+    read(disk, FileNames.snapshot(index), index, (_, _, state) -> state.drain());
   }
 
   /**

@@ -191,7 +191,7 @@ public final class Chronicle {
    * and a full batch waits to be converted to a compact encoding.
    */
   public boolean hasBatchToPack() {
-    return !batches.isEmpty() && !batches.get(batches.size() - 1).isPacked();
+    return !batches.isEmpty() && !batches.getLast().isPacked();
   }
 
   /**
@@ -211,7 +211,7 @@ public final class Chronicle {
    */
   public @Nullable Runnable urgentWork(long size) {
     List<FullBatch> oldest = batches.subList(0, countBeyond(batches, roomForBatches(size) * 3 / 4));
-    return oldest.isEmpty() || oldest.get(oldest.size() - 1).isPacked()
+    return oldest.isEmpty() || oldest.getLast().isPacked()
         ? null
         : () -> oldest.forEach(FullBatch::pack);
   }
@@ -296,7 +296,7 @@ public final class Chronicle {
     if (parts.isEmpty()) {
       return EMPTY;
     }
-    Chunk begin = Chunk.decode(parts.get(0));
+    Chunk begin = Chunk.decode(parts.getFirst());
     List<PackedSteps> packed =
         parts.stream().skip(1).map(Chunk::decode).map(PackedSteps::of).toList();
     return new Chronicle(packed, List.of(), null, begin.revision(), begin.at());

@@ -132,7 +132,7 @@ final class HiddenValues {
   private static Service withSpecs(Service service, List<SpecRevision> newestFirst) {
     return service
         .with()
-        .spec(newestFirst.get(0).spec())
+        .spec(newestFirst.getFirst().spec())
         .history(newestFirst.subList(1, newestFirst.size()))
         .build();
   }
@@ -204,8 +204,7 @@ final class HiddenValues {
   private static JobStatus withoutParameters(JobStatus job) {
     List<JobRun> runs = new ArrayList<>();
     for (JobRun run : job.runs()) {
-      runs.add(
-          run.withParameters(replace("", run.parameters(), (key, value) -> Disclosure.HIDDEN)));
+      runs.add(run.withParameters(replace("", run.parameters(), (_, _) -> Disclosure.HIDDEN)));
     }
     return job.withRuns(runs);
   }

@@ -57,7 +57,7 @@ public record Noted(List<Change> changes, int weight) {
    */
   public static Noted ofTasks(List<Change> all) {
     return all.stream().anyMatch(Undo::isOfNote)
-        ? new Noted(all, all.size() * weightOfTask(all.get(all.size() - 1)))
+        ? new Noted(all, all.size() * weightOfTask(all.getLast()))
         : NOTHING;
   }
 

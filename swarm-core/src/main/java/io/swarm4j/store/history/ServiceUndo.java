@@ -82,7 +82,7 @@ record ServiceUndo(
     return new Service(
         service.id(),
         service.meta(),
-        specs.get(0).spec(),
+        specs.getFirst().spec(),
         specVersion,
         specs.subList(1, specs.size()),
         previousVersion,

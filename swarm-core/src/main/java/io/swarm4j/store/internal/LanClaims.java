@@ -35,7 +35,7 @@ public final class LanClaims {
     private static Claim parse(String task, List<String> fields) {
       return new Claim(
           TaskId.parse(task),
-          NodeId.parse(fields.get(0)),
+          NodeId.parse(fields.getFirst()),
           fields.stream().skip(1).map(Ip::parse).toList());
     }
 

@@ -61,9 +61,8 @@ public final class TaskErrors {
       output = unhealthy.detail();
     } else if (status.reason() instanceof Reason.AwaitingHealth && status.health() != null) {
       List<TaskHealth.Result> log = status.health().log();
-      boolean failed = !log.isEmpty() && log.get(log.size() - 1).exitCode() != 0;
-      output =
-          failed ? withoutFiles(state, task, log.get(log.size() - 1).output(), Redactor::of) : "";
+      boolean failed = !log.isEmpty() && log.getLast().exitCode() != 0;
+      output = failed ? withoutFiles(state, task, log.getLast().output(), Redactor::of) : "";
     }
     if (output.isBlank()) {
       return "";

@@ -194,7 +194,7 @@ public final class Seal {
   private synchronized SecretKey derived(int dataKey, byte[] salt) {
     ByteBuffer name =
         ByteBuffer.allocate(Integer.BYTES + SALT_BYTES).putInt(dataKey).put(salt).flip();
-    return derivedKeys.computeIfAbsent(name, unknown -> derive(ring.key(dataKey), salt));
+    return derivedKeys.computeIfAbsent(name, _ -> derive(ring.key(dataKey), salt));
   }
 
   private static SecretKey derive(byte[] dataKey, byte[] salt) {

@@ -177,7 +177,7 @@ public final class TextFile {
       throw new IllegalArgumentException(
           "line " + line + " continues after the closing quote; quote the whole value");
     }
-    return words.isEmpty() ? "" : words.get(0);
+    return words.isEmpty() ? "" : words.getFirst();
   }
 
   /**
@@ -234,7 +234,7 @@ public final class TextFile {
     } catch (IllegalArgumentException malformed) {
       throw new IOException(malformed.getMessage(), malformed);
     }
-    String token = words.isEmpty() ? "" : strip(words.get(0));
+    String token = words.isEmpty() ? "" : strip(words.getFirst());
     if (words.size() > 1 || token.isEmpty()) {
       throw new IOException(
           (words.size() > 1 ? "it has " + words.size() + " words" : "it is empty")

@@ -112,7 +112,7 @@ public final class Subprocess implements AutoCloseable {
    */
   public Result finish(String input, Duration timeout) throws IOException {
     write(input, true);
-    String output = read(sofar -> false, timeout);
+    String output = read(_ -> false, timeout);
     return new Result(process.exitValue(), output);
   }
 

@@ -83,6 +83,6 @@ public final class SingleWriters {
     List<String> places =
         SharedStorage.places(
             MountSources.of(task.serviceId(), state.specOf(task), task.slot()), mount);
-    return HexFormat.of().formatHex(Sha256.of(places.get(places.size() - 1)), 0, 8);
+    return HexFormat.of().formatHex(Sha256.of(places.getLast()), 0, 8);
   }
 }

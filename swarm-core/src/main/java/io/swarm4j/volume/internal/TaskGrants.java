@@ -28,7 +28,7 @@ public final class TaskGrants {
   private static final RecordKind<Grant> RECORDS =
       RecordKind.of(
               StoredRecord.RESERVED + "task-grant",
-              RecordFormat.fields("\n", Grant::fields, (task, fields) -> Grant.parse(fields)))
+              RecordFormat.fields("\n", Grant::fields, (_, fields) -> Grant.parse(fields)))
           .fromAnyScope();
 
   /**

@@ -64,7 +64,7 @@ public final class UnrecordedVolumes {
           RecordFormat.fields(
               "\n",
               volumes -> volumes.stream().map(UnrecordedVolumes::field).toList(),
-              (node, fields) -> fields.stream().map(UnrecordedVolumes::parse).toList()));
+              (_, fields) -> fields.stream().map(UnrecordedVolumes::parse).toList()));
 
   /**
    * The maximum number of volumes with unknown names that are stored for one node. A container
@@ -237,7 +237,7 @@ public final class UnrecordedVolumes {
               .filter(node -> isSuccessor(tx, node, volume) && of(tx, node.id()).contains(key))
               .toList();
       if (successors.size() == 1 && isAbandoned(tx, volume) && !VolumeTransfers.holds(tx, volume)) {
-        Node node = successors.get(0);
+        Node node = successors.getFirst();
         VolumeClaims.moveHome(tx, volume, node);
         VolumeCopies.setCreated(tx, VolumeClaims.on(tx, volume.scope(), volume.name(), node));
         Set<Held> rest = of(tx, node.id());

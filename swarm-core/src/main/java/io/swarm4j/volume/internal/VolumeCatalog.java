@@ -54,7 +54,7 @@ public final class VolumeCatalog {
                   .limit(10)
                   .collect(Collectors.joining(", ")));
     }
-    return named.isEmpty() ? null : named.get(0);
+    return named.isEmpty() ? null : named.getFirst();
   }
 
   /**

@@ -299,7 +299,7 @@ public final class ForwardedWrites implements Reconciler {
     if (puts.size() != 1 || !request.changes().deletes().isEmpty()) {
       return false;
     }
-    StoreObject made = puts.get(0);
+    StoreObject made = puts.getFirst();
     boolean known = tx.object(made.id()) != null;
     // If the object does not exist, accept the request only if nothing has been deleted since the
     // follower ran it. The request may be a retry whose first attempt already created the object.

@@ -198,7 +198,7 @@ public final class Forwarder implements AutoCloseable {
      */
     private void onLoop(Runnable next) {
       if (results.add(result)) {
-        var _ = result.whenComplete((value, failure) -> ended());
+        var _ = result.whenComplete((_, _) -> ended());
         context.failWhenAbandoned(result);
       }
       if (closed) {
@@ -261,7 +261,7 @@ public final class Forwarder implements AutoCloseable {
         call = fresh;
         after(
             fresh,
-            (done, failure) -> {
+            (_, failure) -> {
               if (failure == null) {
                 runFresh();
               } else {
@@ -407,7 +407,7 @@ public final class Forwarder implements AutoCloseable {
       MonotonicTime asked = MonotonicTime.now(manager.loop());
       after(
           barrier.get(),
-          (done, failure) -> {
+          (_, failure) -> {
             if (failure == null) {
               passedReadBarrier = true;
               freshness.wasCurrentAt(asked);

@@ -93,7 +93,7 @@ public final class ReadBarrier implements AutoCloseable {
     // The round must also end if the log throws, for example because it cannot start a thread.
     CompletableFuture.completedStage(barrier)
         .thenCompose(Supplier::get)
-        .whenComplete((done, failure) ->
+        .whenComplete((_, failure) ->
             // Handles the result on the manager's loop, so that the commits that are already
             // queued there are applied before the waiting reads continue.
             manager.loop().execute(() -> answered(round, deadline, failure)));

@@ -74,7 +74,7 @@ final class ReplicaFreshness {
     CompletableFuture<@Nullable Void> fresh = new CompletableFuture<>();
     waiting.add(fresh);
     Timer timeout = loop.schedule(limit, () -> fresh.completeExceptionally(failure()));
-    var _ = fresh.whenComplete((done, failure) -> timeout.cancel());
+    var _ = fresh.whenComplete((_, _) -> timeout.cancel());
     if (!asking) {
       ask();
     }
@@ -95,9 +95,7 @@ final class ReplicaFreshness {
     if (asking) {
       MonotonicTime asked = MonotonicTime.now(loop);
       var _ =
-          barrier
-              .get()
-              .whenComplete((done, failure) -> loop.execute(() -> answered(asked, failure)));
+          barrier.get().whenComplete((_, failure) -> loop.execute(() -> answered(asked, failure)));
     }
   }
 

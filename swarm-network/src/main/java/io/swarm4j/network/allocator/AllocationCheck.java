@@ -128,7 +128,7 @@ public final class AllocationCheck {
     for (Network network : state.networks()) {
       SortedMap<Ip, Id> remembered = allocations.networks().addresses().holders(network.id());
       SortedMap<Ip, Id> stored = new TreeMap<>();
-      holdings.of(network.id()).forEach((ip, holders) -> stored.put(ip, holders.get(0)));
+      holdings.of(network.id()).forEach((ip, holders) -> stored.put(ip, holders.getFirst()));
       remembered.entrySet().removeIf(entry -> isReservation(state, network, entry, stored));
       if (!remembered.equals(stored)) {
         found.add(

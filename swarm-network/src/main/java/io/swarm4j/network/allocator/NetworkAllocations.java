@@ -305,13 +305,13 @@ final class NetworkAllocations {
         id,
         (usage.size() == 1
                 ? "address pool "
-                    + usage.get(0).subnet()
+                    + usage.getFirst().subnet()
                     + " of network '"
                     + name
                     + "' is exhausted: "
-                    + usage.get(0).held()
+                    + usage.getFirst().held()
                     + " of "
-                    + usage.get(0).total()
+                    + usage.getFirst().total()
                     + " addresses are in use"
                 : "the address pools of network '" + name + "' are exhausted: " + pools)
             + (network != null && network.onLan()

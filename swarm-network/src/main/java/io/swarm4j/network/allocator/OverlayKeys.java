@@ -84,7 +84,7 @@ public final class OverlayKeys implements Reconciler {
     List<OverlayKey> keys = new ArrayList<>(cluster.overlayKeys());
     Instant now = leader.now();
     if (keys.isEmpty() || !due(keys).isAfter(now)) {
-      int number = keys.isEmpty() ? 1 : keys.get(keys.size() - 1).number() + 1;
+      int number = keys.isEmpty() ? 1 : keys.getLast().number() + 1;
       keys.add(new OverlayKey(number, newSecret(), now));
       tx.put(cluster.withOverlayKeys(keys.subList(Math.max(0, keys.size() - KEPT), keys.size())));
     }
@@ -92,7 +92,7 @@ public final class OverlayKeys implements Reconciler {
   }
 
   private static Instant due(List<OverlayKey> keys) {
-    return keys.get(keys.size() - 1).madeAt().plus(PERIOD);
+    return keys.getLast().madeAt().plus(PERIOD);
   }
 
   private static boolean hasEncryptedNetwork(State state) {

@@ -29,7 +29,7 @@ final class Waiters {
     if (former != null && !former.equals(shortage.key())) {
       removeFrom(former, id);
     }
-    queues.computeIfAbsent(shortage.key(), key -> new LinkedHashSet<>()).add(id);
+    queues.computeIfAbsent(shortage.key(), _ -> new LinkedHashSet<>()).add(id);
   }
 
   void remove(Id id) {

@@ -112,7 +112,7 @@ public final class AddressPlan implements AutoCloseable {
     if (ingress == null) {
       return lease(time);
     }
-    Subnet mine = ingress.spec().pools().get(0).subnet();
+    Subnet mine = ingress.spec().pools().getFirst().subnet();
     LoopbackLease candidate = LoopbackLease.acquire((int) (mine.first().lo() >>> 16) & 0xff);
     if (!candidate.subnet().contains(mine.first())) {
       candidate.close();
@@ -138,7 +138,7 @@ public final class AddressPlan implements AutoCloseable {
     Subnet block =
         ingress == null
             ? new Subnet(Ip.v4(127, LoopbackLease.FIRST_BLOCK, 0, 0), PREFIX)
-            : new Subnet(ingress.spec().pools().get(0).subnet().first(), PREFIX);
+            : new Subnet(ingress.spec().pools().getFirst().subnet().first(), PREFIX);
     return new AddressPlan(block, null, new PortMap());
   }
 
@@ -257,7 +257,7 @@ public final class AddressPlan implements AutoCloseable {
     if (ingress == null || ingress.spec().pools().isEmpty()) {
       return "";
     }
-    Ip first = ingress.spec().pools().get(0).subnet().first();
+    Ip first = ingress.spec().pools().getFirst().subnet().first();
     if (!isLoopback(first)) {
       return "";
     }

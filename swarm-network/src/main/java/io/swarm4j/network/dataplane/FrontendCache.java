@@ -160,14 +160,14 @@ final class FrontendCache {
   void put(ServiceFrontend place, List<Frontend> frontends) {
     ServiceId service = place.service();
     built
-        .computeIfAbsent(service, any -> new ArrayList<>())
+        .computeIfAbsent(service, _ -> new ArrayList<>())
         .add(new Built(place, List.copyOf(frontends)));
     if (place.kind() == ServiceFrontend.Kind.HOST) {
-      usersOfHostPort.computeIfAbsent(place.port(), any -> new HashSet<>()).add(service);
+      usersOfHostPort.computeIfAbsent(place.port(), _ -> new HashSet<>()).add(service);
     }
     for (ServiceFrontend.Backend backend : place.backends()) {
       if (!elsewhere.contains(backend.node()) && !AddressPlan.isLoopback(backend.address())) {
-        losable.computeIfAbsent(service, any -> new HashSet<>()).add(backend.address());
+        losable.computeIfAbsent(service, _ -> new HashSet<>()).add(backend.address());
       }
     }
   }

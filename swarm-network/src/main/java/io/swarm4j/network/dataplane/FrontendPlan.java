@@ -420,7 +420,7 @@ public final class FrontendPlan {
       if (isElsewhere(backend.node())) {
         Task task = view.task(backend.task());
         if (place.protocol() == PortSpec.Protocol.TCP && task != null) {
-          Ip own = task.attachments().get(0).address();
+          Ip own = task.attachments().getFirst().address();
           backends.add(
               new Backend(
                   backend.task().toString(),
@@ -503,7 +503,7 @@ public final class FrontendPlan {
   List<ClosedPort> problems(List<BindFailure> failures) {
     Map<String, String> nodes = new HashMap<>();
     view.nodes()
-        .forEach(node -> nodes.merge(node.status().address(), node.hostname(), (one, other) -> ""));
+        .forEach(node -> nodes.merge(node.status().address(), node.hostname(), (_, _) -> ""));
     Map<String, @Nullable Service> services = new HashMap<>();
     List<ClosedPort> problems = new ArrayList<>();
     beyondLimit.forEach((id, place) ->

@@ -55,7 +55,7 @@ public final class LoopbackHome implements Reconciler, AutoCloseable {
     if (ingress == null) {
       return; // A new swarm has no addresses to preserve yet.
     }
-    Subnet mine = ingress.spec().pools().get(0).subnet();
+    Subnet mine = ingress.spec().pools().getFirst().subnet();
     if (plan == null) {
       plan = AddressPlan.leaseNear(mine.first());
     }

@@ -50,7 +50,7 @@ public final class LoopbackLease implements AutoCloseable {
   public static boolean isSupported() {
     try (ServerSocketChannel probe = listen(FIRST_BLOCK, 0)) {
       return probe.isOpen();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }
@@ -107,7 +107,7 @@ public final class LoopbackLease implements AutoCloseable {
   private static @Nullable ServerSocketChannel tryLock(int block, int port) {
     try {
       return listen(block, port);
-    } catch (BindException e) {
+    } catch (BindException _) {
       return null;
     } catch (IOException e) {
       throw new UnavailableException("cannot lock the loopback block of " + address(block), e);

@@ -110,7 +110,7 @@ final class NamePlane implements AutoCloseable {
   CompletableFuture<Void> settled() {
     // Checks the field again after the wait, because it may hold a newer future by then. That
     // happens if port 53 could not be bound and the fallback port is being tried.
-    return settled.thenCompose(done -> settled.isDone() ? settled : settled());
+    return settled.thenCompose(_ -> settled.isDone() ? settled : settled());
   }
 
   /** Returns the number of DNS queries received since the start. May be called from any thread. */
@@ -178,7 +178,7 @@ final class NamePlane implements AutoCloseable {
         listening
             .listen(addresses)
             .thenAcceptAsync(result -> opened(gateways, result), loop)
-            .exceptionally(closed -> null)
+            .exceptionally(_ -> null)
             .toCompletableFuture();
   }
 

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 public record Neighbours(List<Ip> outside, Predicate<Node> elsewhere) {
 
   /** The instance for a swarm whose nodes all run on this machine. */
-  public static final Neighbours NONE = new Neighbours(List.of(), node -> false);
+  public static final Neighbours NONE = new Neighbours(List.of(), _ -> false);
 
   public Neighbours {
     outside = List.copyOf(outside);

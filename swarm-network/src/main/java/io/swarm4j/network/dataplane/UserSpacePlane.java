@@ -98,7 +98,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   /** The services whose published ports an injected outage has closed. */
   private Set<ServiceId> down = Set.of();
 
-  private Function<View, Set<ServiceId>> outages = state -> Set.of();
+  private Function<View, Set<ServiceId>> outages = _ -> Set.of();
   private boolean dirty = true;
   private boolean applying;
   private volatile long applied;
@@ -344,7 +344,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     balancer
         .drained(
             task.toString(), FrontendPlan.balancing(view, withdrawn.task().serviceId()).drain())
-        .whenComplete((drained, failure) ->
+        .whenComplete((drained, _) ->
             loop.execute(() -> {
               if (!Boolean.TRUE.equals(drained)) {
                 lingering.add(task);
@@ -403,7 +403,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
    * method may be called from any thread.
    */
   public CompletionStage<@Nullable Void> inForce(long revision) {
-    return whenBalancerReady(revision).thenCompose(done -> whenNamesReady());
+    return whenBalancerReady(revision).thenCompose(_ -> whenNamesReady());
   }
 
   private CompletionStage<@Nullable Void> whenNamesReady() {
@@ -449,17 +449,17 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
                 return CompletableFuture.completedFuture(found);
               }
               reset(view);
-              return inForce(view.revision()).thenApply(done -> found);
+              return inForce(view.revision()).thenApply(_ -> found);
             },
             loop);
   }
 
   private CompletionStage<Inspection> examine() {
     if (applying && !closed) {
-      return inForce(view.revision()).thenComposeAsync(reached -> examine(), loop);
+      return inForce(view.revision()).thenComposeAsync(_ -> examine(), loop);
     }
     if (!names.settled().isDone() && !closed) {
-      return names.settled().thenComposeAsync(settled -> examine(), loop);
+      return names.settled().thenComposeAsync(_ -> examine(), loop);
     }
     View intended = view;
     long reported = applied;

@@ -74,7 +74,7 @@ public final class AddressHolders {
   }
 
   private void forget(Ip address, Id id) {
-    holders.computeIfPresent(address, (ip, holder) -> holder.id().equals(id) ? null : holder);
+    holders.computeIfPresent(address, (_, holder) -> holder.id().equals(id) ? null : holder);
   }
 
   private void add(@Nullable StoreObject object) {

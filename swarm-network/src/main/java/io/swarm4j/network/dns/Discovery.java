@@ -75,7 +75,7 @@ public final class Discovery implements NameResolver {
    *     any thread
    */
   public Discovery(Supplier<? extends State> states) {
-    this(states, address -> true);
+    this(states, _ -> true);
   }
 
   /**
@@ -373,7 +373,7 @@ public final class Discovery implements NameResolver {
     for (Task task : state.tasksOf(id)) {
       if (service != null && task.isDesiredAlive()) {
         for (String name : TaskHostNames.of(state, service, task)) {
-          List<Task> named = hosts.computeIfAbsent(name, none -> new ArrayList<>(1));
+          List<Task> named = hosts.computeIfAbsent(name, _ -> new ArrayList<>(1));
           if (members.include(task)) {
             named.add(task);
           }

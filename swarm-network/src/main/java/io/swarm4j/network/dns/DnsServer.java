@@ -150,8 +150,8 @@ public final class DnsServer implements AutoCloseable {
     Map<InetSocketAddress, List<NetworkId>> wanted = new LinkedHashMap<>(addresses);
     CompletableFuture<Listening> result = new CompletableFuture<>();
     try {
-      loop.execute(() -> turn = turn.thenCompose(last -> reconcile(wanted, result)));
-    } catch (RejectedExecutionException e) {
+      loop.execute(() -> turn = turn.thenCompose(_ -> reconcile(wanted, result)));
+    } catch (RejectedExecutionException _) {
       result.completeExceptionally(new UnavailableException("the name server is closed"));
     }
     return result.minimalCompletionStage();
@@ -181,7 +181,7 @@ public final class DnsServer implements AutoCloseable {
       } else {
         opened =
             opened.thenCompose(
-                done -> open(entry.getKey(), entry.getValue(), failures, MAX_PORTS_TRIED));
+                _ -> open(entry.getKey(), entry.getValue(), failures, MAX_PORTS_TRIED));
       }
     }
     return opened.thenRun(() -> {
@@ -248,7 +248,7 @@ public final class DnsServer implements AutoCloseable {
           bound.clear();
           udpForwarder.close();
         });
-      } catch (RejectedExecutionException e) {
+      } catch (RejectedExecutionException _) {
         // Ignores the rejection, because another thread has already shut down the loop.
       }
       var _ = loop.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -257,7 +257,7 @@ public final class DnsServer implements AutoCloseable {
       try {
         loop.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         threads.join(CLOSE_TIMEOUT);
-      } catch (InterruptedException e) {
+      } catch (InterruptedException _) {
         Thread.currentThread().interrupt();
       }
     }

@@ -99,8 +99,8 @@ final class NameIndex {
 
   private void add(NetworkId network, String name, Service service) {
     names
-        .computeIfAbsent(network, id -> new HashMap<>())
-        .computeIfAbsent(name, key -> new ArrayList<>(1))
+        .computeIfAbsent(network, _ -> new HashMap<>())
+        .computeIfAbsent(name, _ -> new ArrayList<>(1))
         .add(service.id());
   }
 
@@ -116,7 +116,7 @@ final class NameIndex {
   private void addHosts(Service service, ServiceSpec spec) {
     String prefix = TaskHostNames.prefix(service, spec);
     if (prefix != null) {
-      hosts.computeIfAbsent(prefix, key -> new LinkedHashSet<>()).add(service.id());
+      hosts.computeIfAbsent(prefix, _ -> new LinkedHashSet<>()).add(service.id());
     }
   }
 

@@ -84,7 +84,7 @@ final class QueryHandler {
     postponed++;
     Callbacks.whenComplete(
         ready,
-        (done, failure) ->
+        (_, _) ->
             loop.execute(() -> {
               postponed--;
               later.accept(copy);

@@ -176,7 +176,7 @@ final class Responder {
         tables.clear();
       }
       tables
-          .computeIfAbsent(networks, id -> new AnswerTable())
+          .computeIfAbsent(networks, _ -> new AnswerTable())
           .put(query.key(), query.keyLength(), revision, answer);
     }
     return answer;

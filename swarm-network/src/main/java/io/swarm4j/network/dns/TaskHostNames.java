@@ -73,7 +73,7 @@ final class TaskHostNames {
       return null;
     }
     Matcher alike = COMMON_PREFIX.matcher(template);
-    String begin = alike.lookingAt() ? expand(alike.group(), service, spec, field -> "") : null;
+    String begin = alike.lookingAt() ? expand(alike.group(), service, spec, _ -> "") : null;
     return begin == null ? "" : ContainerHostName.of(NameIndex.lower(begin.stripTrailing()), true);
   }
 

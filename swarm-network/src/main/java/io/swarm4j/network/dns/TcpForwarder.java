@@ -101,7 +101,7 @@ final class TcpForwarder {
                         .addLast(dialogue);
                   }
                 })
-            .connect(servers.get(0));
+            .connect(servers.getFirst());
     connected.addListener(
         (ChannelFutureListener)
             done -> {

@@ -76,7 +76,7 @@ final class TcpListener {
       byte[] query = new byte[frame.readableBytes()];
       frame.readBytes(query);
       InetSocketAddress asker = (InetSocketAddress) context.channel().remoteAddress();
-      if (!exchange.postpone(ByteBuffer.wrap(query), asker, late -> serve(context, query, asker))) {
+      if (!exchange.postpone(ByteBuffer.wrap(query), asker, _ -> serve(context, query, asker))) {
         serve(context, query, asker);
       }
     }

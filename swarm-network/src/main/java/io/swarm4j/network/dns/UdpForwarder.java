@@ -87,7 +87,7 @@ final class UdpForwarder implements AutoCloseable {
       if (!done) {
         done = true;
         pendingQueries--;
-        byAsker.computeIfPresent(asker, (key, count) -> count == 1 ? null : count - 1);
+        byAsker.computeIfPresent(asker, (_, count) -> count == 1 ? null : count - 1);
         reply[0] = query[0];
         reply[1] = query[1];
         whenDone.accept(reply);
@@ -156,7 +156,7 @@ final class UdpForwarder implements AutoCloseable {
   }
 
   private UpstreamSocket socket(InetSocketAddress server) throws IOException {
-    List<UpstreamSocket> open = sockets.computeIfAbsent(server, address -> new ArrayList<>());
+    List<UpstreamSocket> open = sockets.computeIfAbsent(server, _ -> new ArrayList<>());
     if (open.size() < SOCKETS) {
       open.add(UpstreamSocket.open(loop, server, chance));
     }

@@ -111,7 +111,7 @@ final class ServiceFrontends {
   private static boolean awaitsHealth(Task task) {
     return hasStarted(task)
         && !task.attachments().isEmpty()
-        && task.attachments().get(0).address().toInetAddress().isLoopbackAddress();
+        && task.attachments().getFirst().address().toInetAddress().isLoopbackAddress();
   }
 
   private void addPublished(PortSpec port) {
@@ -127,8 +127,7 @@ final class ServiceFrontends {
       found.add(frontend(Kind.PUBLISHED, null, port, backends));
     } else {
       Map<NodeId, List<Backend>> onNodes = new LinkedHashMap<>();
-      backends.forEach(
-          one -> onNodes.computeIfAbsent(one.node(), node -> new ArrayList<>()).add(one));
+      backends.forEach(one -> onNodes.computeIfAbsent(one.node(), _ -> new ArrayList<>()).add(one));
       starting.forEach(node -> onNodes.putIfAbsent(node, List.of()));
       onNodes.forEach((node, there) -> found.add(frontend(Kind.HOST, node, port, there)));
     }
@@ -204,7 +203,7 @@ final class ServiceFrontends {
     Ip onIngress = ingress == null ? null : address(task, ingress, null);
     return onIngress != null || task.attachments().isEmpty()
         ? onIngress
-        : backendAddress(task, task.attachments().get(0));
+        : backendAddress(task, task.attachments().getFirst());
   }
 
   private void addVirtual(VirtualIp vip) {
@@ -216,7 +215,7 @@ final class ServiceFrontends {
         all.add(backend(task, address, 0));
         for (PortKey port : exposed(service, task)) {
           byPort
-              .computeIfAbsent(port, key -> new ArrayList<>())
+              .computeIfAbsent(port, _ -> new ArrayList<>())
               .add(backend(task, address, port.port()));
         }
       }
@@ -282,7 +281,7 @@ final class ServiceFrontends {
    * on the first one.
    */
   private static Ip backendAddress(Task task, Attachment attachment) {
-    Attachment first = task.attachments().get(0);
+    Attachment first = task.attachments().getFirst();
     boolean userSpace =
         first.address().toInetAddress().isLoopbackAddress()
             && attachment.address().toInetAddress().isLoopbackAddress();

@@ -47,7 +47,7 @@ public final class AddressAllocator {
    * are added.
    */
   public void open(NetworkId network, List<IpPool> pools) {
-    List<AddressPool> present = networks.computeIfAbsent(network, id -> new ArrayList<>());
+    List<AddressPool> present = networks.computeIfAbsent(network, _ -> new ArrayList<>());
     for (IpPool pool : pools) {
       AddressPool fresh = new AddressPool(pool, coolDown);
       if (present.stream().noneMatch(other -> other.subnet().equals(fresh.subnet()))) {
@@ -68,7 +68,7 @@ public final class AddressAllocator {
   public List<Ip> allocate(NetworkId network, Id holder) {
     List<AddressPool> pools = pools(network);
     if (pools.size() == 1) {
-      Ip ip = pools.get(0).allocate(holder);
+      Ip ip = pools.getFirst().allocate(holder);
       return ip == null ? List.of() : List.of(ip);
     }
     Ip v4 = next(pools, true, holder);
@@ -202,7 +202,7 @@ public final class AddressAllocator {
     if (pools.size() == 1) {
       // Returns the only pool without checking that its subnet contains the address, because the
       // pool makes that check itself.
-      return pools.get(0);
+      return pools.getFirst();
     }
     for (AddressPool pool : pools) {
       if (pool.subnet().contains(ip)) {

@@ -113,7 +113,7 @@ public record Holdings(Map<NetworkId, SortedMap<Ip, List<Id>>> addresses) {
     List<PoolUsage> usages = new ArrayList<>();
     for (IpPool pool : network.pools()) {
       AddressPool counted = new AddressPool(pool);
-      of(network.id()).forEach((ip, holders) -> counted.restore(ip, holders.get(0)));
+      of(network.id()).forEach((ip, holders) -> counted.restore(ip, holders.getFirst()));
       usages.add(new PoolUsage(counted.subnet(), counted.total(), counted.held()));
     }
     return usages;
@@ -121,8 +121,8 @@ public record Holdings(Map<NetworkId, SortedMap<Ip, List<Id>>> addresses) {
 
   private void add(NetworkId network, Ip ip, Id holder) {
     addresses
-        .computeIfAbsent(network, id -> new TreeMap<>())
-        .computeIfAbsent(ip, address -> new ArrayList<>())
+        .computeIfAbsent(network, _ -> new TreeMap<>())
+        .computeIfAbsent(ip, _ -> new ArrayList<>())
         .add(holder);
   }
 }

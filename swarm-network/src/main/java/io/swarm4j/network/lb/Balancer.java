@@ -49,10 +49,10 @@ public final class Balancer implements AutoCloseable {
     loops =
         IntStream.range(0, builder.threads)
             .mapToObj(
-                i -> new ProxyLoop(threads, builder.transport, counters, builder.connectTimeout))
+                _ -> new ProxyLoop(threads, builder.transport, counters, builder.connectTimeout))
             .toList();
     loops.forEach(loop -> loop.relayThrough(builder.relays));
-    control = loops.get(0);
+    control = loops.getFirst();
     reconciler = new BalancerReconciler(loops);
   }
 
@@ -111,7 +111,7 @@ public final class Balancer implements AutoCloseable {
           submit.accept(result);
         }
       });
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       result.completeExceptionally(closedException());
     }
     return result.minimalCompletionStage();
@@ -139,11 +139,11 @@ public final class Balancer implements AutoCloseable {
     try {
       Future<?> timer =
           control.schedule(() -> idle.complete(false), deadline.toNanos(), TimeUnit.NANOSECONDS);
-      return idle.whenComplete((drained, failure) -> {
+      return idle.whenComplete((_, _) -> {
         backend.forget(idle);
         cancel(timer);
       });
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       idle.complete(true);
       return idle;
     }
@@ -152,7 +152,7 @@ public final class Balancer implements AutoCloseable {
   private static void cancel(Future<?> timer) {
     try {
       timer.cancel(false);
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       // Ignores the exception. The event loop rejects the cancellation only if the balancer is
       // closed, and closing has already discarded the timer.
     }
@@ -184,7 +184,7 @@ public final class Balancer implements AutoCloseable {
     return work -> {
       try {
         loop.execute(work);
-      } catch (RejectedExecutionException e) {
+      } catch (RejectedExecutionException _) {
         // Runs the work on the calling thread, because the event loop has shut down. This is safe,
         // because the loop has no connections left.
         work.run();
@@ -203,7 +203,7 @@ public final class Balancer implements AutoCloseable {
     CompletableFuture<List<Serving>> result = new CompletableFuture<>();
     try {
       control.execute(() -> result.complete(reconciler.serving()));
-    } catch (RejectedExecutionException e) {
+    } catch (RejectedExecutionException _) {
       result.completeExceptionally(closedException());
     }
     return result.minimalCompletionStage();
@@ -245,7 +245,7 @@ public final class Balancer implements AutoCloseable {
       closed = true;
       try {
         control.execute(reconciler::stop);
-      } catch (RejectedExecutionException e) {
+      } catch (RejectedExecutionException _) {
         // The control loop rejected the task because another thread has already shut it down. This
         // is harmless, and close() still waits for the threads to exit.
       }
@@ -267,7 +267,7 @@ public final class Balancer implements AutoCloseable {
         loop.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       }
       threads.join(CLOSE_TIMEOUT);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

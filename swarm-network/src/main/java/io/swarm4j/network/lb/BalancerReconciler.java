@@ -66,7 +66,7 @@ final class BalancerReconciler {
 
   BalancerReconciler(List<ProxyLoop> loops) {
     this.loops = loops;
-    this.control = loops.get(0);
+    this.control = loops.getFirst();
   }
 
   Map<String, FrontendState> frontends() {
@@ -175,10 +175,10 @@ final class BalancerReconciler {
         .thenCompose(changes -> {
           Map<Bind, FrontendState> wanted = route(changes);
           return closeAllBut(wanted, changes.formerBinds)
-              .thenComposeAsync(closed -> open(wanted, failures), control)
-              .thenComposeAsync(opened -> barrier(), control)
+              .thenComposeAsync(_ -> open(wanted, failures), control)
+              .thenComposeAsync(_ -> barrier(), control)
               .thenApplyAsync(
-                  passed -> {
+                  _ -> {
                     forgetIdleBackends();
                     return failures;
                   },
@@ -233,7 +233,7 @@ final class BalancerReconciler {
       for (Backend backend : frontend.backends()) {
         BackendState counts =
             backends.computeIfAbsent(
-                backend.id(), id -> new BackendState(control.ticker().nanoTime()));
+                backend.id(), _ -> new BackendState(control.ticker().nanoTime()));
         possiblyUnused.remove(backend.id());
         targets.add(new Target(backend, counts));
       }

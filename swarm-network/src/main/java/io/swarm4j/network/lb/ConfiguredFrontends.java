@@ -37,7 +37,7 @@ final class ConfiguredFrontends {
       byId.remove(gone.id());
       gone.binds().forEach(address -> byBind.remove(Bind.of(gone, address)));
       for (Backend backend : gone.backends()) {
-        usesOfBackend.computeIfPresent(backend.id(), (id, uses) -> uses == 1 ? null : uses - 1);
+        usesOfBackend.computeIfPresent(backend.id(), (_, uses) -> uses == 1 ? null : uses - 1);
       }
     }
     for (Frontend added : difference.added()) {

@@ -39,7 +39,7 @@ final class Listener implements BoundSocket {
    */
   static Listener open(InetSocketAddress address, FrontendState frontend, List<ProxyLoop> loops)
       throws IOException {
-    return new Listener(address, loops.get(0).transport().listen(address), frontend, loops);
+    return new Listener(address, loops.getFirst().transport().listen(address), frontend, loops);
   }
 
   @Override

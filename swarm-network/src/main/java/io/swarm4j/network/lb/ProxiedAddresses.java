@@ -82,7 +82,7 @@ record ProxiedAddresses(@Nullable InetSocketAddress from, @Nullable InetSocketAd
     }
     try {
       return new ProxiedAddresses(address(words[2], words[4]), address(words[3], words[5]));
-    } catch (InvalidSpecException | IllegalArgumentException e) {
+    } catch (InvalidSpecException | IllegalArgumentException _) {
       throw new MalformedException("the PROXY protocol line contains an invalid address or port");
     }
   }

@@ -100,7 +100,7 @@ final class ProxySession {
         loop.schedule(this::abort, loop.connectTimeout().toMillis(), TimeUnit.MILLISECONDS);
     try {
       client.register(loop, Watch.READ);
-    } catch (IOException e) {
+    } catch (IOException _) {
       abort();
     }
   }
@@ -159,7 +159,7 @@ final class ProxySession {
   private long clientHash() {
     try {
       return Mix.of(clientAddress().getAddress());
-    } catch (IOException e) {
+    } catch (IOException _) {
       // Returns an arbitrary hash, because the address of a client that has already disconnected is
       // unavailable. The session detects the disconnect in its next step.
       return 0;

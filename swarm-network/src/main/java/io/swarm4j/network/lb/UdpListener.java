@@ -161,7 +161,7 @@ final class UdpListener implements BoundSocket, Watcher {
         flow.send(buffer.rewind());
         frontend.fromClients.add(length);
         return;
-      } catch (IOException e) {
+      } catch (IOException _) {
         frontend.connectFailures.increment();
         tried = new ArrayList<>(tried);
         tried.add(flow.target().backend());

@@ -290,7 +290,7 @@ public final class PortAllocator {
       if (port.publishMode() == PublishMode.INGRESS) {
         ingress.put(port.published(), service);
       } else {
-        onHosts.computeIfAbsent(port.published(), number -> new ArrayList<>()).add(service);
+        onHosts.computeIfAbsent(port.published(), _ -> new ArrayList<>()).add(service);
       }
     }
 
@@ -301,7 +301,7 @@ public final class PortAllocator {
       } else {
         onHosts.computeIfPresent(
             number,
-            (key, services) -> {
+            (_, services) -> {
               services.remove(service);
               return services.isEmpty() ? null : services;
             });

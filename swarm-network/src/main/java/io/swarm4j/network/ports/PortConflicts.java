@@ -94,7 +94,7 @@ public final class PortConflicts {
    * @param self the service that is being updated; null for a new service
    */
   public static List<Fault> check(State state, ServiceSpec spec, @Nullable ServiceId self) {
-    return check(state, spec, self, other -> null);
+    return check(state, spec, self, _ -> null);
   }
 
   /**
@@ -121,7 +121,7 @@ public final class PortConflicts {
   public static void orThrow(State state, ServiceSpec spec, @Nullable ServiceId self) {
     List<Conflict> conflicts = find(state, spec, self);
     if (!conflicts.isEmpty()) {
-      throw new ConflictException(conflicts.get(0).message());
+      throw new ConflictException(conflicts.getFirst().message());
     }
   }
 
@@ -130,7 +130,7 @@ public final class PortConflicts {
    * conflict per port.
    */
   public static List<Conflict> find(State state, ServiceSpec spec, @Nullable ServiceId self) {
-    return find(state, spec, self, other -> null);
+    return find(state, spec, self, _ -> null);
   }
 
   private static List<Conflict> find(
@@ -142,7 +142,7 @@ public final class PortConflicts {
     Map<Integer, List<Integer>> byNumber = new HashMap<>();
     for (int i = 0; i < ports.size(); i++) {
       if (ports.get(i).published() != 0) {
-        byNumber.computeIfAbsent(ports.get(i).published(), port -> new ArrayList<>()).add(i);
+        byNumber.computeIfAbsent(ports.get(i).published(), _ -> new ArrayList<>()).add(i);
       }
     }
     if (byNumber.isEmpty()) {

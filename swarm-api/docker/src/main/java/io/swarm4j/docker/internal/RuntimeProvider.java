@@ -32,7 +32,7 @@ public final class RuntimeProvider implements ContainerRuntimes.Provider {
 
   @Override
   public RuntimeFactory docker() {
-    return DockerRuntime.factory(defaults -> {});
+    return DockerRuntime.factory(_ -> {});
   }
 
   @Override

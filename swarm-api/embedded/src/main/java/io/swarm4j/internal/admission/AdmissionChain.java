@@ -238,7 +238,7 @@ public final class AdmissionChain implements AutoCloseable {
     String caller = Actor.current().isEmpty() ? spec.actor() : Actor.current();
     Proposal asked = new Proposal(caller, task.scope(), "exec", state.nameOf(task), null, spec);
     return review(List.of(asked), Confinement.whole(state))
-        .thenApply(left -> (ExecSpec) Objects.requireNonNull(left.get(0).after()));
+        .thenApply(left -> (ExecSpec) Objects.requireNonNull(left.getFirst().after()));
   }
 
   /** Returns whether a user's hook reviews requests, so that later requests may overtake them. */
@@ -314,7 +314,7 @@ public final class AdmissionChain implements AutoCloseable {
   private void recheck(State whole, Change change) {
     State state = whole.in(change.latest().scope());
     if (change.after() instanceof Service service) {
-      new SpecValidator(state, container -> List.of(), List.of())
+      new SpecValidator(state, _ -> List.of(), List.of())
           .withClusterVolumes(volumes)
           .withEligibility(eligibility)
           .storedService((Service) change.before(), service);
@@ -327,7 +327,7 @@ public final class AdmissionChain implements AutoCloseable {
     CompletableFuture<List<Proposal>> left = hooks.review(proposals, state);
     Runnable abort = () -> left.completeExceptionally(new UnavailableException(StateAccess.CLOSED));
     waiting.add(abort);
-    var _ = left.whenComplete((verdicts, failure) -> waiting.remove(abort));
+    var _ = left.whenComplete((_, _) -> waiting.remove(abort));
     return left;
   }
 
@@ -397,7 +397,7 @@ public final class AdmissionChain implements AutoCloseable {
       // Otherwise its commit could invalidate the review of the first queued request, which might
       // then never succeed.
       return decide(pending, reviews)
-          .thenCompose(decided ->
+          .thenCompose(_ ->
               hasRead && !hasTurn && turns.isTaken(hooks)
                   ? runInTurn(reviews + 1)
                   : run(reviews + 1));
@@ -480,7 +480,7 @@ public final class AdmissionChain implements AutoCloseable {
         return CompletableFuture.failedFuture(
             new ConflictException(
                 ConflictException.Kind.OUT_OF_SEQUENCE,
-                asked.get(0)
+                asked.getFirst()
                     + " was changed by another request during every admission review; try again"));
       }
       View reviewedOn = before;

@@ -200,12 +200,12 @@ final class AdmissionHooks implements AutoCloseable {
             + (index + 1)
             + " did not answer within "
             + Durations.rounded(limit);
-    LOG.warn("scope='{}': {}", asked.get(0).scope(), text);
+    LOG.warn("scope='{}': {}", asked.getFirst().scope(), text);
     return new PermissionDeniedException(text + "; try again");
   }
 
   private static String names(List<Proposal> proposals) {
-    return (proposals.size() == 1 ? "" : "the request with ") + proposals.get(0);
+    return (proposals.size() == 1 ? "" : "the request with ") + proposals.getFirst();
   }
 
   @Override

@@ -121,7 +121,7 @@ public final class AdmissionRun {
   public static boolean wouldBecome(Object wanted, StoreObject present) {
     AdmissionRun review = CURRENT.isBound() ? CURRENT.get() : null;
     Proposal stored =
-        Proposal.of(review == null ? "" : review.caller, new Change(null, present)).get(0);
+        Proposal.of(review == null ? "" : review.caller, new Change(null, present)).getFirst();
     Proposal asked = stored.with(wanted);
     if (review == null || asked.equals(stored)) {
       return asked.equals(stored);

@@ -174,7 +174,7 @@ public final class CronExpression {
     if (all.size() != 1 && all.size() != count) {
       throw new IllegalArgumentException("commas between the entries of the " + field.label);
     }
-    return all.size() == 1 ? Collections.nCopies(count, all.get(0)) : all;
+    return all.size() == 1 ? Collections.nCopies(count, all.getFirst()) : all;
   }
 
   /** Counts the list entries in all fields of a cron expression without parsing them. */

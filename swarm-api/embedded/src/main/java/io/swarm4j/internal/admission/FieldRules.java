@@ -40,7 +40,7 @@ final class FieldRules<C> {
   private static final Set<Class<?>> VALUES = Set.of(Payload.class, Ip.class, Subnet.class);
 
   private final Map<String, Rule<C>> rules = new HashMap<>();
-  private final Rule<C> undecided = new Rule<>((context, value) -> false, context -> "no value");
+  private final Rule<C> undecided = new Rule<>((_, _) -> false, _ -> "no value");
 
   private record Rule<C>(BiPredicate<C, Object> allows, Function<C, String> accepted) {}
 
@@ -54,7 +54,7 @@ final class FieldRules<C> {
    * these components are still checked against their own rules.
    */
   FieldRules<C> allow(Class<?> type, String components) {
-    return when(type, components, Object.class, value -> true, "");
+    return when(type, components, Object.class, _ -> true, "");
   }
 
   /**
@@ -64,7 +64,7 @@ final class FieldRules<C> {
    * @param accepted the text with which the error describes what is allowed
    */
   FieldRules<C> forbid(Class<?> type, String components, String accepted) {
-    return when(type, components, Object.class, value -> false, accepted);
+    return when(type, components, Object.class, _ -> false, accepted);
   }
 
   /**
@@ -76,7 +76,7 @@ final class FieldRules<C> {
    */
   <V> FieldRules<C> when(
       Class<?> type, String components, Class<V> kind, Predicate<V> allows, String accepted) {
-    return given(type, components, kind, (context, value) -> allows.test(value), any -> accepted);
+    return given(type, components, kind, (_, value) -> allows.test(value), _ -> accepted);
   }
 
   /**
@@ -205,7 +205,7 @@ final class FieldRules<C> {
     } else if (type instanceof Class<?> record && record.isRecord() && !VALUES.contains(record)) {
       for (RecordComponent field : record.getRecordComponents()) {
         String own = path + "." + field.getName();
-        paths.computeIfAbsent(own, first -> new ArrayList<>()).add(field);
+        paths.computeIfAbsent(own, _ -> new ArrayList<>()).add(field);
         collect(field.getGenericType(), own, paths);
       }
     }

@@ -76,7 +76,7 @@ public final class ImagePins {
               .toCompletableFuture());
     }
     return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-        .thenApply(all -> new ImagePins(found));
+        .thenApply(_ -> new ImagePins(found));
   }
 
   private static Optional<ResolvedImage> unknown(String tag, Throwable failure) {

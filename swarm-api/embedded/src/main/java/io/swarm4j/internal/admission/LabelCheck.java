@@ -137,7 +137,7 @@ public final class LabelCheck {
         .map(name -> "; did you mean " + PREFIX + name + place(name, kind) + "?")
         .or(() ->
             Optional.of("; there is no such label, so give a note of your own another prefix")
-                .filter(any -> ours));
+                .filter(_ -> ours));
   }
 
   private static String place(String name, String kind) {

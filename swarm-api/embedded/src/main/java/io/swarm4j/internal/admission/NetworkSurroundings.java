@@ -76,7 +76,7 @@ public record NetworkSurroundings(
           new Fault(
               Fault.Code.UNSUPPORTED,
               "pools[0].subnet",
-              spec.pools().get(0).subnet().toString(),
+              spec.pools().getFirst().subnet().toString(),
               "no subnet, because the swarm chooses the subnets of a scope's networks; remove the"
                   + " subnet"));
     }
@@ -176,7 +176,7 @@ public record NetworkSurroundings(
         + (state.confinedTo().isEmpty()
             ? ": the user-space data plane cannot carry subnet "
             : ": a scope cannot choose subnet ")
-        + wanted.pools().get(0).subnet()
+        + wanted.pools().getFirst().subnet()
         + "; the network gets the next free one";
   }
 
@@ -209,7 +209,7 @@ public record NetworkSurroundings(
                 "pools[" + i + "].subnet",
                 wanted.toString(),
                 "none, or a part of "
-                    + carried.get(0)
+                    + carried.getFirst()
                     + ": the user-space data plane cannot carry subnet "
                     + wanted
                     + "; leave the subnet out, or use the kernel's data plane"));

@@ -86,8 +86,8 @@ final class QuotaUsage {
             .map(Volume.Claim::service)
             .filter(slotVolumes::containsKey)
             .findFirst()
-            .filter(service -> !volumeNames.contains(volume.name()))
-            .map(service -> stored.computeIfAbsent(service, first -> new HashSet<>()))
+            .filter(_ -> !volumeNames.contains(volume.name()))
+            .map(service -> stored.computeIfAbsent(service, _ -> new HashSet<>()))
             .orElse(volumeNames)
             .add(volume.name());
       }

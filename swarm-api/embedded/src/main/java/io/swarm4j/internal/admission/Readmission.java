@@ -76,7 +76,7 @@ public final class Readmission {
     // Validates the spec without checking whether the nodes can execute its health probes. The
     // follower that forwarded the request has already checked that.
     SpecValidator admission =
-        new SpecValidator(state, container -> List.of(), List.of()).withEligibility(eligibility);
+        new SpecValidator(state, _ -> List.of(), List.of()).withEligibility(eligibility);
     if (before == null) {
       admission.newService(after.spec());
     } else if (!after.isRemoved()) {

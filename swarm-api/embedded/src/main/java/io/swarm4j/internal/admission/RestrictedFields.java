@@ -201,7 +201,7 @@ final class RestrictedFields {
             "network",
             String.class,
             RestrictedFields::isOverlay,
-            its -> "an overlay network instead of a network of the host")
+            _ -> "an overlay network instead of a network of the host")
         .allow(NetworkAttachmentSpec.class, "aliases address")
         .forbid(NetworkAttachmentSpec.class, "driverOptions", "no options")
         .allow(Dependency.class, "service condition stopInReverse");
@@ -310,7 +310,7 @@ final class RestrictedFields {
             "source",
             String.class,
             RestrictedFields::isSource,
-            its -> "a name, whose only placeholders are .Service.ID, .Service.Name and .Task.Slot")
+            _ -> "a name, whose only placeholders are .Service.ID, .Service.Name and .Task.Slot")
         .when(Mount.class, "target", String.class, target -> !readsNode(target), NO_NODE)
         .when(Mount.class, "driver", String.class, "local"::equals, "the driver local")
         .forbid(Mount.class, "driverOptions", "no options, which could mount a path of the host")
@@ -376,7 +376,7 @@ final class RestrictedFields {
             "affinities",
             Affinity.class,
             RestrictedFields::hasSameOwner,
-            its -> "only affinities to services of the same stack")
+            _ -> "only affinities to services of the same stack")
         .allow(Affinity.class, "kind service attribute weight")
         .forbid(Placement.class, "wishes", "no soft constraints")
         .allow(SoftConstraint.class, "constraint weight")
@@ -404,8 +404,8 @@ final class RestrictedFields {
             ExecSpec.class,
             "processes",
             Object.class,
-            (its, set) -> its.spec instanceof ExecSpec top && isPlainListing(top.command()),
-            its -> "only ps or ps -ef, because the command runs on the node")
+            (its, _) -> its.spec instanceof ExecSpec top && isPlainListing(top.command()),
+            _ -> "only ps or ps -ef, because the command runs on the node")
         .allow(TerminalSize.class, "columns rows");
     for (Class<?> payload : List.of(SecretSpec.class, ConfigSpec.class)) {
       RULES
@@ -415,8 +415,8 @@ final class RestrictedFields {
               payload,
               "templated",
               Object.class,
-              (its, set) -> !readsNode(its.content()),
-              its -> NO_NODE);
+              (its, _) -> !readsNode(its.content()),
+              _ -> NO_NODE);
     }
   }
 

@@ -64,7 +64,7 @@ public final class ScopeQuotas {
       if (!object.scope().isEmpty()
           && !(object instanceof StoredRecord)
           && !CallQueue.awaitsPlaceOfRequest(change)) {
-        byScope.computeIfAbsent(object.scope(), name -> new ArrayList<>()).add(change);
+        byScope.computeIfAbsent(object.scope(), _ -> new ArrayList<>()).add(change);
       }
     }
     for (Map.Entry<String, List<Change>> own : byScope.entrySet()) {
@@ -172,7 +172,7 @@ public final class ScopeQuotas {
             withVolumes ? own.volumes() : List.<StoreObject>of())
         .flatMap(List::stream)
         .forEach(object -> members.put(object.id(), object));
-    changes.forEach(change -> members.compute(change.id(), (id, old) -> side.apply(change)));
+    changes.forEach(change -> members.compute(change.id(), (_, _) -> side.apply(change)));
     return members.values();
   }
 }

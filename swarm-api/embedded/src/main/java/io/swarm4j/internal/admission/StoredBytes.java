@@ -99,7 +99,7 @@ final class StoredBytes {
         // A new request can replace the record of a blocked one, which is kept under another name.
         boolean enqueues = RequestTable.isRequest(change.after());
         byScope
-            .computeIfAbsent(change.latest().scope(), any -> new ArrayList<>())
+            .computeIfAbsent(change.latest().scope(), _ -> new ArrayList<>())
             .add(enqueues ? new Change(null, change.after()) : change);
       }
     }

@@ -215,7 +215,7 @@ final class TaskCopies {
   private static Map<String, String> longestArguments(JobPolicy policy) {
     String longest = "x".repeat(QueuedRequest.MAX_PARAMETER_BYTES);
     Map<String, String> values = new HashMap<>(policy.parameters());
-    values.replaceAll((name, usual) -> usual.length() > longest.length() ? usual : longest);
+    values.replaceAll((_, usual) -> usual.length() > longest.length() ? usual : longest);
     policy.required().forEach(name -> values.put(name, longest));
     return values;
   }

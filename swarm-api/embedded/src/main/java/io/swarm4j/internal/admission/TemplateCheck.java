@@ -168,7 +168,7 @@ public final class TemplateCheck {
         template.expand(path, this, budget);
       } catch (InvalidSpecException refused) {
         if (budget.isExhausted()) {
-          faults.add(refused.faults().get(refused.faults().size() - 1));
+          faults.add(refused.faults().getLast());
         }
       }
     }

@@ -210,8 +210,7 @@ final class TemplateSizes {
     }
     scopes.clear();
     scopes.push(new HashMap<>());
-    long size =
-        spend(text.length()) ? output(TemplateReader.read(text, (at, why) -> {})) : MAX_OUTPUT;
+    long size = spend(text.length()) ? output(TemplateReader.read(text, (_, _) -> {})) : MAX_OUTPUT;
     return size >= MAX_OUTPUT || work > MAX_WORK ? MAX_OUTPUT + bytes(text) : size;
   }
 
@@ -326,7 +325,7 @@ final class TemplateSizes {
     }
     List<Long> sizes = terms.stream().map(this::value).toList();
     long printed = sizes.stream().mapToLong(size -> size + 1).sum();
-    Object last = terms.get(terms.size() - 1) instanceof Literal literal ? literal.value() : null;
+    Object last = terms.getLast() instanceof Literal literal ? literal.value() : null;
     return switch (call.function()) {
       case "secret", "config", "env", "index" ->
           last instanceof String name
@@ -337,14 +336,14 @@ final class TemplateSizes {
       case "slice" ->
           CUT_CHARACTERS
               + Math.min(
-                  sizes.get(0),
+                  sizes.getFirst(),
                   terms.size() == 3 && last instanceof Long end ? Math.abs(end) : MAX_OUTPUT);
-      case "join" -> printed + sizes.get(0) * Math.max(0, terms.size() - 3);
+      case "join" -> printed + sizes.getFirst() * Math.max(0, terms.size() - 3);
       case "print", "println" -> printed;
       case "urlquery" -> 3 * printed;
       case "printf" ->
           TemplateFunctions.longestPrintf(
-              terms.get(0) instanceof Literal format ? format.value().toString() : null, sizes);
+              terms.getFirst() instanceof Literal format ? format.value().toString() : null, sizes);
       default -> MAX_OUTPUT;
     };
   }

@@ -42,9 +42,9 @@ final class ConditionWait {
     }
     SerialWork tests = new SerialWork(callbacks, this::test);
     AutoCloseable watch =
-        EndlessWatch.begin(state, loop, start, commit -> tests.wake(), gap -> tests.wake());
+        EndlessWatch.begin(state, loop, start, _ -> tests.wake(), _ -> tests.wake());
     if (!current) {
-      var _ = caughtUp.whenComplete((done, failure) -> tests.wake());
+      var _ = caughtUp.whenComplete((_, _) -> tests.wake());
     }
     Timer limit =
         loop.schedule(
@@ -54,7 +54,7 @@ final class ConditionWait {
               tests.wake();
             });
     var _ =
-        result.whenComplete((done, failure) -> {
+        result.whenComplete((_, _) -> {
           limit.cancel();
           Closeables.quietly(watch);
         });

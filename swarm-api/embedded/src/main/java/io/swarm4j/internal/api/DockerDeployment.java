@@ -316,7 +316,7 @@ final class DockerDeployment {
     return host.watches()
         .awaitAsync(
             view -> ended.stream().allMatch(task -> EndedServices.isSettled(view, task)), UNLIMITED)
-        .thenApply(reported -> survey);
+        .thenApply(_ -> survey);
   }
 
   private static List<Service> services(State state, Set<String> names) {
@@ -349,8 +349,8 @@ final class DockerDeployment {
     host.deployments()
         .holdUntil(
             settled
-                .thenCombine(stored, (survey, done) -> done)
-                .thenCompose(done -> host.submit(context.renewed(), start)),
+                .thenCombine(stored, (_, done) -> done)
+                .thenCompose(_ -> host.submit(context.renewed(), start)),
             services);
   }
 
@@ -364,7 +364,7 @@ final class DockerDeployment {
     }
     return write
         .submit(context, (tx, deploy) -> write(tx, deploy, survey))
-        .whenComplete((done, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure == null) {
             host.deployments().setLeftovers(key(), leftIds);
             stored.complete(true);
@@ -382,7 +382,7 @@ final class DockerDeployment {
     List<ServiceSpec> specs = MovedTags.apply(tx, stack.services(), compared, survey);
     Deployment done = store(tx, deploy, stack.withServices(specs));
     for (Service service : services(tx, started)) {
-      EndedServices.start(tx, service, task -> true);
+      EndedServices.start(tx, service, _ -> true);
       EndedServices.resume(tx, service);
     }
     List<String> all = new ArrayList<>(done.warnings());
@@ -395,7 +395,7 @@ final class DockerDeployment {
 
   /** Returns the services of the stack that the file no longer has. */
   private List<Service> leftovers(State state) {
-    Set<String> written = new HashSet<>(names(spec -> true));
+    Set<String> written = new HashSet<>(names(_ -> true));
     written.addAll(stack.project().omitted());
     boolean isProject = isProject();
     return state.services().stream()

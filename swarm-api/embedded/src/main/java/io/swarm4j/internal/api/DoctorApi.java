@@ -97,7 +97,7 @@ public final class DoctorApi implements Doctor {
     Diagnosis first =
         all.isEmpty()
             ? new Diagnosis(host.options().name(), view.revision(), view.revision(), List.of(), "")
-            : all.remove(0);
+            : all.removeFirst();
     all.add(
         0,
         new Diagnosis(

@@ -49,7 +49,7 @@ final class EndedServices {
   /** Checks whether a program or Java code stands for the image of a service. */
   static boolean isProgram(Host host, ServiceSpec spec) {
     String image = ImageSupport.normalized(spec.task().container().image());
-    return ImageSupport.best(host.whole().known().nodes(), node -> true, image)
+    return ImageSupport.best(host.whole().known().nodes(), _ -> true, image)
         == ImageSupport.REGISTERED;
   }
 

@@ -148,12 +148,12 @@ public final class FailedWaits {
       AutoCloseable reading =
           access.logs(new LogSource.OfTask(task.id()), LogQuery.ALL.withTail(LINES), receiver);
       var _ =
-          result.whenComplete((found, failure) -> {
+          result.whenComplete((_, _) -> {
             limit.cancel();
             Closeables.quietly(reading);
           });
     }
-    return result.exceptionally(closed -> List.of());
+    return result.exceptionally(_ -> List.of());
   }
 
   private static String quote(View view, Task task, List<String> lines) {

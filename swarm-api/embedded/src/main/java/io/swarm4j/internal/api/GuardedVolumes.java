@@ -35,7 +35,7 @@ record GuardedVolumes(Host host, String nodeKey, NodeId node, Volumes volumes) i
     // This call also works on a worker node, because it only reads the swarm's state. The volume's
     // data, which it deletes, is stored outside that state.
     return host.call(context ->
-        host.forUsers(host.state().caughtUp().thenCompose(done -> removeIfUnused(context, name))));
+        host.forUsers(host.state().caughtUp().thenCompose(_ -> removeIfUnused(context, name))));
   }
 
   private CompletionStage<Boolean> removeIfUnused(RequestContext context, String name) {

@@ -77,7 +77,7 @@ public enum Lookup {
    */
   Service serviceOfAnyStack(State state, String key) {
     List<Service> named = ServiceNames.matching(state, key);
-    return named.size() == 1 ? named.get(0) : service(state, key);
+    return named.size() == 1 ? named.getFirst() : service(state, key);
   }
 
   /**
@@ -219,7 +219,7 @@ public enum Lookup {
     for (Predicate<T> rule : rules) {
       List<T> matches = candidates.stream().filter(rule).toList();
       if (matches.size() == 1) {
-        return matches.get(0);
+        return matches.getFirst();
       } else if (matches.size() > 1) {
         throw new ConflictException(
             ConflictException.Kind.AMBIGUOUS,

@@ -103,8 +103,8 @@ public record NetworksApi(Host host) implements Networks {
     return host.call(context ->
         host.watches()
             .awaitAsync(view -> !awaitsTasks(view, id), LAST_TASKS_LIMIT)
-            .thenCompose(inTime -> host.submit(context.renewed(), tx -> remove(tx, network)))
-            .thenAccept(removed -> {}));
+            .thenCompose(_ -> host.submit(context.renewed(), tx -> remove(tx, network)))
+            .thenAccept(_ -> {}));
   }
 
   private static Network remove(Transaction tx, String network) {

@@ -68,7 +68,7 @@ public record NodesApi(Host host) implements Nodes {
                       return node == null || node.status().state() == NodeState.READY;
                     },
                     JOIN_LIMIT)
-                .thenApply(inTime ->
+                .thenApply(_ ->
                     Objects.requireNonNull(
                         host.known().node(id), "the node was removed while it joined")));
   }
@@ -180,7 +180,7 @@ public record NodesApi(Host host) implements Nodes {
     NodeId id = get(node).id();
     return host.watches()
         .awaitAsync(view -> isOver(view, id), timeout)
-        .thenApply(inTime -> reportDrain(host.known(), id));
+        .thenApply(_ -> reportDrain(host.known(), id));
   }
 
   /** Returns whether the node has been emptied. If not, logs what its tasks are waiting for. */

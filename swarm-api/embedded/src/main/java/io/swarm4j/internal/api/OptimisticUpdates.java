@@ -94,11 +94,9 @@ public final class OptimisticUpdates {
     CompletionStage<T> result =
         earlier == null
             ? begin(context, update)
-            : earlier
-                .handle((value, failure) -> true)
-                .thenCompose(over -> begin(context.renewed(), update));
+            : earlier.handle((_, _) -> true).thenCompose(_ -> begin(context.renewed(), update));
     latest.put(origin, result);
-    result.whenComplete((value, failure) -> latest.remove(origin, result));
+    result.whenComplete((_, _) -> latest.remove(origin, result));
     return result;
   }
 
@@ -154,7 +152,7 @@ public final class OptimisticUpdates {
                   return write.apply(tx);
                 });
     return send(update, seen, call, compareAndSet)
-        .whenComplete((value, failure) -> call.end(failure == null))
+        .whenComplete((_, failure) -> call.end(failure == null))
         .exceptionallyCompose(failure ->
             Failures.cause(failure) instanceof Outdated outdated
                 ? afterConflict.apply(outdated)
@@ -183,7 +181,7 @@ public final class OptimisticUpdates {
       S wanted = call.apply(update.change(), seen);
       return requests.retaining(wanted, update.write().apply(wanted).thenCompose(compareAndSet));
     } catch (RuntimeException | Error failure) {
-      return compareAndSet.apply(tx -> {
+      return compareAndSet.apply(_ -> {
         throw failure;
       });
     }

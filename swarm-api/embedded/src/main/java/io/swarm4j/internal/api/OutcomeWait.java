@@ -141,7 +141,7 @@ final class OutcomeWait {
     Timer limit = loop.schedule(timeout, this::onTimeout);
     Callbacks.whenComplete(
         result,
-        (outcomes, failure) -> {
+        (_, _) -> {
           limit.cancel();
           loop.execute(this::end);
         });
@@ -282,7 +282,7 @@ final class OutcomeWait {
       confirming = true;
       host.network()
           .inForce(host.known().revision())
-          .whenComplete((inForce, failure) -> loop.execute(this::confirm));
+          .whenComplete((_, _) -> loop.execute(this::confirm));
       return;
     }
     next.cancel();

@@ -113,7 +113,7 @@ final class PortWait {
         runningProbes++;
         probe
             .get()
-            .whenComplete((accepts, failure) ->
+            .whenComplete((accepts, _) ->
                 loop.execute(() -> probed(view, task, port, Boolean.TRUE.equals(accepts))));
         return;
       }

@@ -162,7 +162,7 @@ record PublishedPorts(View view, Service service, Set<String> running) {
     List<String> addresses = binds.stream().filter(PublishedPorts::isOneAddress).toList();
     return addresses.isEmpty() || addresses.size() < binds.size() || addresses.contains(own)
         ? own
-        : addresses.get(0);
+        : addresses.getFirst();
   }
 
   /**

@@ -123,7 +123,7 @@ public final class Registers implements RegisterClient {
 
   private CompletionStage<Result> start(Operation call) {
     if (call.type() == Type.READ) {
-      return host.state().caughtUp().thenApply(done -> read(call, host.known()));
+      return host.state().caughtUp().thenApply(_ -> read(call, host.known()));
     }
     return switch (call.kind()) {
       case RECORD -> record(call);
@@ -137,7 +137,7 @@ public final class Registers implements RegisterClient {
   }
 
   private static CompletionStage<Result> done(CompletionStage<?> write) {
-    return write.thenApply(any -> Result.DONE);
+    return write.thenApply(_ -> Result.DONE);
   }
 
   private Result read(Operation call, View view) {
@@ -269,7 +269,7 @@ public final class Registers implements RegisterClient {
     // compare-and-set expects.
     return host.state()
         .caughtUp()
-        .thenApply(done -> labelled(call, Lookup.TO_READ.node(host.known(), node).spec()))
+        .thenApply(_ -> labelled(call, Lookup.TO_READ.node(host.known(), node).spec()))
         .thenCompose(spec -> swarm.nodes().updateAsync(node, call.seen().version(), spec));
   }
 

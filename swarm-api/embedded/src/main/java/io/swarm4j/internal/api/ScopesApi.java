@@ -137,7 +137,7 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
   @Override
   public CompletionStage<Scope> updateAsync(String name, ScopeQuota quota) {
     Objects.requireNonNull(quota, "quota");
-    return changeQuota(name, present -> quota);
+    return changeQuota(name, _ -> quota);
   }
 
   /**

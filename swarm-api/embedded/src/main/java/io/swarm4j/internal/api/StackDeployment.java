@@ -191,7 +191,7 @@ final class StackDeployment {
             "network "
                 + spec.name()
                 + " keeps its current subnet; to use "
-                + spec.pools().get(0).subnet()
+                + spec.pools().getFirst().subnet()
                 + ", remove the stack first");
       }
       Check.of("NetworkSpec")

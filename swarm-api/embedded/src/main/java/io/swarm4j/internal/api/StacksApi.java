@@ -182,7 +182,7 @@ public record StacksApi(Host host) implements Stacks {
   /** Deploys a stack without logging its warnings, for a command that prints them itself. */
   public Deployment deployWithoutLog(Stack stack) {
     return deploy(
-        new DockerDeployment(host, stack, false), each -> each.run(Leftovers.KEEP), warning -> {});
+        new DockerDeployment(host, stack, false), each -> each.run(Leftovers.KEEP), _ -> {});
   }
 
   private Deployment deploy(
@@ -270,7 +270,7 @@ public record StacksApi(Host host) implements Stacks {
                             .noneMatch(service -> awaitsTasks(view, service)),
                     REMOVAL_LIMIT)
                 .thenCompose(gone -> finish(context.renewed(), removal, gone)))
-        .thenAccept(removed -> {});
+        .thenAccept(_ -> {});
   }
 
   private CompletionStage<String> finish(

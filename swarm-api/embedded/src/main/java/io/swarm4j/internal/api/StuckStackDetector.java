@@ -133,7 +133,7 @@ final class StuckStackDetector {
   private static ImageSupport support(View view, Service service) {
     List<Node> nodes = view.nodes();
     String image = ImageSupport.normalized(service.spec().task().container().image());
-    return ImageSupport.best(nodes, node -> true, image);
+    return ImageSupport.best(nodes, _ -> true, image);
   }
 
   /**

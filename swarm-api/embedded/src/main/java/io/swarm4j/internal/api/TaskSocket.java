@@ -59,7 +59,7 @@ final class TaskSocket extends SocketImpl {
   private final Map<Integer, Object> options =
       new ConcurrentHashMap<>(
           Map.of(SO_TIMEOUT, 0, SO_LINGER, false, SO_SNDBUF, CHUNK, SO_RCVBUF, CREDIT, IP_TOS, 0));
-  private volatile NodeStreams.Stream stream = part -> {};
+  private volatile NodeStreams.Stream stream = _ -> {};
   private long sendCredit = ToTask.FIRST_INPUT_CREDIT;
   private long consumed;
   private boolean connected;

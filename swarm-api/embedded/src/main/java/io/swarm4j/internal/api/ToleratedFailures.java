@@ -62,7 +62,7 @@ final class ToleratedFailures {
     return view.in(service.scope()).services().stream()
             .flatMap(other -> other.spec().task().dependsOn().stream())
             .anyMatch(dependency -> dependency.service().equals(service.name()))
-        && !isRequired(view, service, dependency -> true);
+        && !isRequired(view, service, _ -> true);
   }
 
   private static boolean isRequired(View view, Service service, Predicate<Dependency> kind) {

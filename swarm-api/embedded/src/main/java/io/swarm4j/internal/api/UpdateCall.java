@@ -90,7 +90,7 @@ public final class UpdateCall {
     }
     CompletableFuture<Boolean> begun = new Guarded<>();
     begun.complete(true);
-    return begun.thenCompose(always -> stage);
+    return begun.thenCompose(_ -> stage);
   }
 
   /**

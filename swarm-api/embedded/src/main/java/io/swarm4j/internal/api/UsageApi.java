@@ -38,7 +38,7 @@ public record UsageApi(Host host) {
 
   /** Returns the resource usage of a scope, or of all scopes if {@code scope} is null. */
   public CompletionStage<UsageReport> ofScope(@Nullable String scope) {
-    return ask(view -> new UsageRequest.Sum(scope, null, null, false));
+    return ask(_ -> new UsageRequest.Sum(scope, null, null, false));
   }
 
   CompletionStage<UsageReport> ofService(String service) {
@@ -61,8 +61,7 @@ public record UsageApi(Host host) {
   }
 
   private CompletionStage<UsageReport> ask(Function<View, UsageRequest.Sum> query) {
-    return host.forUsers(
-        host.state().caughtUp().thenCompose(done -> send(query.apply(host.known()))));
+    return host.forUsers(host.state().caughtUp().thenCompose(_ -> send(query.apply(host.known()))));
   }
 
   private CompletionStage<UsageReport> send(UsageRequest.Sum query) {
@@ -91,7 +90,7 @@ public record UsageApi(Host host) {
                   answer.completeExceptionally(
                       unavailable("the leader does not answer; try again"));
                 });
-    return answer.whenComplete((report, failure) -> limit.cancel());
+    return answer.whenComplete((_, _) -> limit.cancel());
   }
 
   private static UnavailableException unavailable(String why) {

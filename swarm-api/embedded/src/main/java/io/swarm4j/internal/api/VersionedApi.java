@@ -166,7 +166,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
         .thenCompose(news ->
             host.watches()
                 .awaitAsync(view -> Rotations.judge(view, news).isComplete(), timeout)
-                .thenApply(inTime -> Rotations.judge(host.known(), news)));
+                .thenApply(_ -> Rotations.judge(host.known(), news)));
   }
 
   private void renew(Transaction tx, Service service, PayloadVersion news) {
@@ -238,7 +238,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
               tx.delete(present.id());
               return present.id();
             })
-        .thenAccept(removed -> {});
+        .thenAccept(_ -> {});
   }
 
   private static List<String> names(List<Service> services) {

@@ -137,8 +137,7 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
         .whole()
         .watches()
         .awaitAsync(view -> VolumeProbes.answerTo(view, question).isPresent(), limit)
-        .thenCompose(
-            answered -> engine.submit(context.renewed(), tx -> VolumeProbes.take(tx, question)));
+        .thenCompose(_ -> engine.submit(context.renewed(), tx -> VolumeProbes.take(tx, question)));
   }
 
   private VolumeAcceptance acceptance(Transaction tx, String volume, String node) {

@@ -227,7 +227,7 @@ public final class Watches {
   /** Registers a future to be failed if the swarm is closed before the future completes. */
   public void untilClosed(CompletableFuture<?> wait) {
     waits.add(wait);
-    Callbacks.whenComplete(wait, (value, failure) -> waits.remove(wait));
+    Callbacks.whenComplete(wait, (_, _) -> waits.remove(wait));
     if (closed.get()) {
       giveUp(wait);
     }

@@ -508,7 +508,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     CompletableFuture<@Nullable Void> led = new CompletableFuture<>();
     host.watches().untilClosed(led);
     awaitLeader(led, MonotonicTime.now(options.time()).plus(LEADER_TIMEOUT));
-    return led.thenCompose(done -> context.submitTo(manager().control(), request));
+    return led.thenCompose(_ -> context.submitTo(manager().control(), request));
   }
 
   private void awaitLeader(CompletableFuture<@Nullable Void> led, MonotonicTime deadline) {
@@ -615,9 +615,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (portsFree.isDone() ? portsFree.join() : !closed && host.join(portsFree)) {
       halted.occupyPublishedPorts(known(), node.address);
     }
-    host.watches()
-        .awaitAsync(halted::release, MAX_SILENCE)
-        .whenComplete((done, failure) -> halted.close());
+    host.watches().awaitAsync(halted::release, MAX_SILENCE).whenComplete((_, _) -> halted.close());
     network.forget(node.options);
     return true;
   }

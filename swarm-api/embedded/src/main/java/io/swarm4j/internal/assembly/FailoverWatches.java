@@ -50,7 +50,7 @@ final class FailoverWatches {
     private void follow(ChangeFeed feed) {
       Closeables.quietly(subscription);
       try {
-        subscription = feed.watch(seen, change -> true, executor, this);
+        subscription = feed.watch(seen, _ -> true, executor, this);
       } catch (ConflictException tooOld) {
         executor.execute(() -> lost(seen));
       }

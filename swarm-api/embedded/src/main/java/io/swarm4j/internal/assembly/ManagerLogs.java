@@ -60,7 +60,7 @@ final class ManagerLogs {
     boolean replicated =
         replication != null
             ? replication.isIn(directory)
-            : Files.isDirectory(directory.resolve(managers.get(0)));
+            : Files.isDirectory(directory.resolve(managers.getFirst()));
     if (!replicated && !DurableLog.isIn(directory)) {
       DataDirectories.requireNoState(directory, "log of a swarm");
     }

@@ -156,6 +156,6 @@ final class Members {
   }
 
   private Store first() {
-    return all.get(0).manager().store();
+    return all.getFirst().manager().store();
   }
 }

@@ -59,7 +59,7 @@ public record NodeRuntimes(List<RuntimeFactory> factories) implements RuntimeFac
    * {@code threadPrefix} and the node's name.
    */
   public static RuntimeFactory inJvm(JvmImages images, String threadPrefix) {
-    return (node, time, loop) ->
+    return (node, time, _) ->
         JvmRuntime.builder(time)
             .images(images)
             .hostname(node.name())

@@ -57,7 +57,7 @@ record QueueRepairs(Host host, RequestLedger ledger) {
   private CompletionStage<Boolean> fill(Jobs jobs, String id, int count, int bytes) {
     return ledger
         .enqueue(jobs, id + "." + count, Map.of(NOTE, "x".repeat(bytes)), null, null)
-        .handle((stored, failure) -> failure)
+        .handle((_, failure) -> failure)
         .thenCompose(failure -> {
           if (failure == null) {
             return fill(jobs, id, count + 1, bytes);

@@ -121,7 +121,7 @@ public final class RequestLedger {
   CompletionStage<?> enqueueShared(Host host, String id) {
     NewRequest request = new NewRequest(host, QUEUED_JOB, Map.of("id", id), null, null);
     return SharedEnqueues.store(host, request)
-        .thenAccept(stored -> answered(id, Optional.of(request.id()).filter(any -> stored)));
+        .thenAccept(stored -> answered(id, Optional.of(request.id()).filter(_ -> stored)));
   }
 
   private synchronized boolean answered(String id, Optional<String> added) {
@@ -141,7 +141,7 @@ public final class RequestLedger {
 
   /** Requires an operation on the job to succeed, whatever its queue holds. */
   CompletionStage<?> admitted(String operation, CompletionStage<?> result) {
-    return result.handle((value, failure) -> {
+    return result.handle((_, failure) -> {
       if (failure != null) {
         breach.accept(ADMITTED, operation + " has failed with " + failure);
       }
@@ -185,9 +185,9 @@ public final class RequestLedger {
     String id = recentTimed(number);
     // Repeated calls name the same time, so the order of their answers does not matter.
     Instant due =
-        postponedTo.computeIfAbsent(id, first -> dues.getOrDefault(id, time.now()).plusSeconds(30));
+        postponedTo.computeIfAbsent(id, _ -> dues.getOrDefault(id, time.now()).plusSeconds(30));
     return host.submit(tx -> RequestWrites.reschedule(tx, QUEUED_JOB, id, due))
-        .thenAccept(done -> dues.computeIfPresent(id, (any, former) -> done ? due : former));
+        .thenAccept(done -> dues.computeIfPresent(id, (_, former) -> done ? due : former));
   }
 
   private String recentTimed(int number) {
@@ -206,7 +206,7 @@ public final class RequestLedger {
     return host.submit(tx -> list(tx, JobRequest.State.RUNNING, 1))
         .thenCompose(running ->
             new JobsApi(host)
-                .cancelAsync(QUEUED_JOB, running.isEmpty() ? 0 : running.get(0).run()));
+                .cancelAsync(QUEUED_JOB, running.isEmpty() ? 0 : running.getFirst().run()));
   }
 
   private List<JobRequest> list(State state, JobRequest.@Nullable State wanted, int limit) {
@@ -289,9 +289,9 @@ public final class RequestLedger {
   }
 
   private void requireKey(String id, String key) {
-    require(keys.computeIfAbsent(id, first -> key).equals(key), ONE_HOLDER, id, "has two keys");
+    require(keys.computeIfAbsent(id, _ -> key).equals(key), ONE_HOLDER, id, "has two keys");
     require(
-        requestsByKey.computeIfAbsent(key, first -> id).equals(id),
+        requestsByKey.computeIfAbsent(key, _ -> id).equals(id),
         ONE_HOLDER,
         id,
         "has the key of another");

@@ -223,7 +223,7 @@ public final class ScenarioClients implements SimulatedCallers {
 
     private void expect(String id, CompletionStage<?> result) {
       var _ =
-          result.whenComplete((value, failure) -> {
+          result.whenComplete((_, failure) -> {
             if (failure != null) {
               invariants.failed(id, Failures.cause(failure));
             }

@@ -102,7 +102,7 @@ public final class SimulatedBackend implements StateAccess, NodeAccess {
 
   @Override
   public AutoCloseable follow(long after, Executor executor, ChangeFeed.Listener listener) {
-    return watches.add(feed(), after, change -> true, executor, listener);
+    return watches.add(feed(), after, _ -> true, executor, listener);
   }
 
   @Override

@@ -253,7 +253,7 @@ public record Convergences(
             ? "its restart policy does not replace tasks that failed"
             : "all restart attempts are used up (" + policy.maxAttempts() + ")";
     String image = ImageSupport.normalized(service.spec().task().container().image());
-    boolean unknown = ImageSupport.best(view.nodes(), node -> true, image) == ImageSupport.LACKS;
+    boolean unknown = ImageSupport.best(view.nodes(), _ -> true, image) == ImageSupport.LACKS;
     return unknown ? "no node has its image" : cause + "; a forced update starts it again";
   }
 

@@ -50,7 +50,7 @@ public final class Obstacles {
       return "";
     }
     String remedy =
-        why.remedies().isEmpty() ? "" : " (would help: " + why.remedies().get(0).text() + ")";
+        why.remedies().isEmpty() ? "" : " (would help: " + why.remedies().getFirst().text() + ")";
     return text(task, why) + remedy;
   }
 
@@ -60,7 +60,7 @@ public final class Obstacles {
     List<Node> unfit = new ArrayList<>();
     for (Verdict verdict : why.verdicts()) {
       if (verdict instanceof Verdict.Refused refused) {
-        switch (refused.refusals().get(0).filter()) {
+        switch (refused.refusals().getFirst().filter()) {
           case "ready" -> unavailable.add(refused.node());
           case "resource" -> full.add(refused.node());
           case "constraint" -> unfit.add(refused.node());

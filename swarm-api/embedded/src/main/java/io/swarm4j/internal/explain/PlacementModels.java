@@ -104,7 +104,7 @@ public final class PlacementModels {
     View view = Confinement.whole(seen);
     Model model = model(view);
     synchronized (model) {
-      return model.reserved.computeIfAbsent(node, any -> sum(node, view));
+      return model.reserved.computeIfAbsent(node, _ -> sum(node, view));
     }
   }
 

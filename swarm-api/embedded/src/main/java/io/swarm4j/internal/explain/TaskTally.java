@@ -105,11 +105,10 @@ public record TaskTally(
       List<Task> tasks = view.tasksIn(service.id(), slot);
       tasks.sort(OLDEST_FIRST);
       // A task keeps running if the newer task that should have replaced it has failed.
-      while (!tasks.get(tasks.size() - 1).isDesiredAlive()
-          && tasks.stream().anyMatch(Task::isDesiredAlive)) {
-        tasks.remove(tasks.size() - 1);
+      while (!tasks.getLast().isDesiredAlive() && tasks.stream().anyMatch(Task::isDesiredAlive)) {
+        tasks.removeLast();
       }
-      Task newest = tasks.get(tasks.size() - 1);
+      Task newest = tasks.getLast();
       if (newest.isDesiredAlive()) {
         proven = latest(proven, stableAt(view, service, tasks, steady));
       } else if (newest.desiredState() == TaskState.SHUTDOWN

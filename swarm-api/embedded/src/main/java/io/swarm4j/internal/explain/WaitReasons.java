@@ -75,7 +75,7 @@ public final class WaitReasons {
       String text =
           placements.computeIfAbsent(
               task.serviceId() + "/" + task.specVersion() + "/" + task.nodeId(),
-              same -> obstacles.of(task));
+              _ -> obstacles.of(task));
       return text.isEmpty() ? error(task.status()) : VolumeExplainer.withData(view, task, text);
     } else if (reason instanceof Reason.AwaitingHealth health) {
       String why = TaskErrors.forExplanation(view, task).err();

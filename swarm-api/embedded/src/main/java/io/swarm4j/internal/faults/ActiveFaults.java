@@ -103,7 +103,7 @@ final class ActiveFaults {
         first = first == null ? failure : first;
       }
     }
-    settling.awaitNodes(node -> true);
+    settling.awaitNodes(_ -> true);
     if (first != null) {
       throw first;
     }
@@ -159,7 +159,7 @@ final class ActiveFaults {
     final Set<TaskId> affected = ConcurrentHashMap.newKeySet();
 
     private final Set<String> reportedGaps = ConcurrentHashMap.newKeySet();
-    Predicate<LocalTask> escapesFreeze = task -> false;
+    Predicate<LocalTask> escapesFreeze = _ -> false;
     private volatile @Nullable String missed;
     boolean includesApplication;
 

@@ -97,7 +97,7 @@ final class DatagramRelay implements RelayLoop.Relay {
     if (flow == null && route.target() != null) {
       flow = new Flow(sender, route, route.target());
       flows.put(sender, flow);
-      callers.put(flow.calling, new RelaySockets.Caller(route, chosen -> {}));
+      callers.put(flow.calling, new RelaySockets.Caller(route, _ -> {}));
       loop.add(flow);
     }
     return flow;

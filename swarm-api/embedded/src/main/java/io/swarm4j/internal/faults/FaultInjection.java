@@ -108,7 +108,7 @@ public final class FaultInjection implements AutoCloseable {
           relayLoop.advanceAll();
           done.complete(true);
         })
-        .exceptionally(closed -> false)
+        .exceptionally(_ -> false)
         .join();
     packets.enforce();
   }
@@ -148,7 +148,7 @@ public final class FaultInjection implements AutoCloseable {
    * lose its leadership while an injected fault has stopped or frozen the manager.
    */
   public Log soleLog(Log log) {
-    return new SingleManagerLog(log, rules, managers.get(0));
+    return new SingleManagerLog(log, rules, managers.getFirst());
   }
 
   /**

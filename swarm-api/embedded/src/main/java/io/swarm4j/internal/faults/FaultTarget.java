@@ -70,7 +70,7 @@ record FaultTarget(Kind kind, String name) implements Predicate<Peer> {
               + "' is ambiguous; write one of "
               + found.stream().map(FaultTarget::qualified).sorted().toList());
     }
-    return found.get(0);
+    return found.getFirst();
   }
 
   /**

@@ -233,7 +233,7 @@ final class FaultsApi implements TrackedFaults {
   @Override
   public synchronized void heal() {
     callerCheck.run();
-    heal(fault -> true);
+    heal(_ -> true);
   }
 
   @Override

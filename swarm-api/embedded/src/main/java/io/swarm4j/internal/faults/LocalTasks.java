@@ -80,10 +80,10 @@ final class LocalTasks {
     networksBySlot.put(
         peer.slot(), context.task().attachments().stream().map(Attachment::network).toList());
     for (String name : NamedRoutes.namesOf(context)) {
-      slotsByName.computeIfAbsent(name, first -> ConcurrentHashMap.newKeySet()).add(peer.slot());
+      slotsByName.computeIfAbsent(name, _ -> ConcurrentHashMap.newKeySet()).add(peer.slot());
     }
     task.addresses().forEach(address -> byAddress.put(address, task));
-    Callbacks.whenComplete(container.exit(), (exit, failure) -> ended(task));
+    Callbacks.whenComplete(container.exit(), (_, _) -> ended(task));
     return task;
   }
 
@@ -112,7 +112,7 @@ final class LocalTasks {
   void markKilled(TaskId id) {
     live.computeIfPresent(
         id,
-        (same, task) -> {
+        (_, task) -> {
           killed.add(id);
           return task;
         });

@@ -175,7 +175,7 @@ final class NamedRoutes {
   }
 
   private Route to(LocalTask task, int port) {
-    Ip address = task.addresses().get(0);
+    Ip address = task.addresses().getFirst();
     PortMap ports = routes.ports();
     InetSocketAddress target =
         ports == null

@@ -62,7 +62,7 @@ final class ObservedRuntime extends ForwardingRuntime {
     containers.put(container.task(), container);
     Callbacks.whenComplete(
         container.exit(),
-        (exit, failure) -> {
+        (_, _) -> {
           // Forgets the exited container, unless the node's agent has been halted. In that case the
           // container is kept, so that the next agent can recover it and report its exit.
           if (!orphaned) {

@@ -38,7 +38,7 @@ final class Outages {
   private final Waiting waiting;
   private final List<Outage> active = new ArrayList<>();
   private final Map<TaskId, Gate> gates = new LinkedHashMap<>();
-  private volatile PortCloser ports = services -> CompletableFuture.completedFuture(null);
+  private volatile PortCloser ports = _ -> CompletableFuture.completedFuture(null);
 
   Outages(Waiting waiting) {
     this.waiting = waiting;
@@ -54,7 +54,7 @@ final class Outages {
     synchronized (this) {
       gates.put(task.id(), gate);
     }
-    Callbacks.whenComplete(task.container().exit(), (exit, failure) -> forget(gate));
+    Callbacks.whenComplete(task.container().exit(), (_, _) -> forget(gate));
     // The agent recognizes the abilities of a container by its interfaces, so the proxy keeps them.
     Set<Class<?>> types = new LinkedHashSet<>(List.of(Container.class));
     for (Class<?> type = task.container().getClass(); type != null; type = type.getSuperclass()) {
@@ -102,7 +102,7 @@ final class Outages {
     try {
       for (Gate gate : outage.running) {
         // A task can be killed only after its start has completed.
-        waiting.join(gate.start().handle((status, failure) -> true).toCompletableFuture());
+        waiting.join(gate.start().handle((_, _) -> true).toCompletableFuture());
         gate.evicted = true;
       }
       updatePorts();
@@ -119,7 +119,7 @@ final class Outages {
       List<FaultTarget> targets = active.stream().map(outage -> outage.target).toList();
       applied = ports.closeOnly(view -> targets.isEmpty() ? Set.of() : servicesDown(view, targets));
     }
-    waiting.join(applied.thenApply(done -> true).toCompletableFuture());
+    waiting.join(applied.thenApply(_ -> true).toCompletableFuture());
   }
 
   private static Set<ServiceId> servicesDown(View view, List<FaultTarget> targets) {
@@ -197,7 +197,7 @@ final class Outages {
 
     Gate(LocalTask task) {
       this.task = task;
-      this.started = admitted.thenCompose(now -> task.container().start());
+      this.started = admitted.thenCompose(_ -> task.container().start());
       this.exit = task.container().exit().thenApply(this::explain);
     }
 

@@ -232,7 +232,7 @@ final class PacketSwitch implements PacketFaults {
     End to = byAddress.getOrDefault(packet.destination(), own.application());
     // A packet for the namespace that has diverted it comes from outside the engine.
     End from = to.equals(own) ? own.application() : own;
-    lines.computeIfAbsent(List.of(from, to), pair -> newLine(from, to)).offer(packet);
+    lines.computeIfAbsent(List.of(from, to), _ -> newLine(from, to)).offer(packet);
   }
 
   private PacketLine newLine(End from, End to) {

@@ -94,7 +94,7 @@ final class RelayLoop implements AutoCloseable {
 
   /** Runs an action on the loop without waiting for its completion. */
   void execute(Runnable work) {
-    var _ = submit(done -> work.run());
+    var _ = submit(_ -> work.run());
   }
 
   private void refuseJobs() {

@@ -65,7 +65,7 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
     if (called != null && ports != null && !called.addresses().contains(address)) {
       // This is a container's address on its engine, as a server such as Redis Sentinel advertises
       // it. A port that the container has opened just now may not be mapped yet.
-      target = ports.find(called.addresses().get(0), destination.getPort());
+      target = ports.find(called.addresses().getFirst(), destination.getPort());
       if (target == null) {
         return new Route(
             caller.peer(),

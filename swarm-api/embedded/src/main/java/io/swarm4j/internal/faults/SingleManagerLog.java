@@ -56,7 +56,7 @@ final class SingleManagerLog implements Log, Log.Replica {
       leading = false;
       replica().leadershipLost();
     } else if (wanted && !leading && !lastWrite.toCompletableFuture().isDone()) {
-      Callbacks.whenComplete(lastWrite, (done, failure) -> updateLeadership());
+      Callbacks.whenComplete(lastWrite, (_, _) -> updateLeadership());
     } else if (wanted && !leading) {
       leading = true;
       replica().leadershipGained(term);
@@ -73,7 +73,7 @@ final class SingleManagerLog implements Log, Log.Replica {
       }
       lastWrite = over;
     }
-    return log.propose(entry).whenComplete((done, failure) -> over.complete(null));
+    return log.propose(entry).whenComplete((_, _) -> over.complete(null));
   }
 
   @Override

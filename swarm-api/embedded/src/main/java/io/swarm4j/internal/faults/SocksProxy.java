@@ -197,7 +197,7 @@ final class SocksProxy implements RelayLoop.Relay {
       requested = true;
       message.clear();
       CompletionStage<?> mapped = routes.awaitMapping(host, port);
-      Callbacks.whenComplete(mapped, (done, failure) -> loop.execute(() -> dial(host, port)));
+      Callbacks.whenComplete(mapped, (_, _) -> loop.execute(() -> dial(host, port)));
     }
 
     private void dial(String host, int port) {
@@ -211,7 +211,7 @@ final class SocksProxy implements RelayLoop.Relay {
         return;
       }
       relay = relays.apply(route);
-      Callbacks.thenAccept(relay.dialled(), connected -> loop.execute(() -> loop.advance(this)));
+      Callbacks.thenAccept(relay.dialled(), _ -> loop.execute(() -> loop.advance(this)));
     }
 
     /** Detects a client that has closed. A client must send nothing before the reply. */

@@ -50,7 +50,7 @@ final class TaskSignals {
   void thaw(List<LocalTask> tasks) {
     List<LocalTask> released = new ArrayList<>();
     for (LocalTask task : tasks) {
-      if (frozen.compute(task.id(), (id, count) -> count == null || count == 1 ? null : count - 1)
+      if (frozen.compute(task.id(), (_, count) -> count == null || count == 1 ? null : count - 1)
           == null) {
         released.add(task);
       }
@@ -78,7 +78,7 @@ final class TaskSignals {
             .map(task ->
                 task.container()
                     .signal(signal)
-                    .handle((done, failure) ->
+                    .handle((_, failure) ->
                         failure == null ? "" : "" + Failures.cause(failure).getMessage())
                     .toCompletableFuture())
             .toList();

@@ -38,7 +38,7 @@ public final class DrainAuthors {
     int index = newestFirst.size() - 1;
     String cause = newestFirst.get(index).cause();
     if (cause.startsWith("node ") && cause.endsWith(" is drained")) {
-      entriesWithoutAuthor.computeIfAbsent(cause, first -> new ArrayList<>()).add(index);
+      entriesWithoutAuthor.computeIfAbsent(cause, _ -> new ArrayList<>()).add(index);
     }
   }
 

@@ -54,7 +54,7 @@ public record HistoryApi(Present host, ServiceEntries services) implements Histo
     List<HistoryEntry> known = services.find(host.view(), service);
     return known != null && !known.isEmpty()
         ? known
-        : found("service", Service.class, service, View::services, (view, each) -> each.name());
+        : found("service", Service.class, service, View::services, (_, each) -> each.name());
   }
 
   @Override
@@ -64,7 +64,7 @@ public record HistoryApi(Present host, ServiceEntries services) implements Histo
 
   @Override
   public List<HistoryEntry> ofNode(String node) {
-    return found("node", Node.class, node, View::nodes, (view, each) -> each.hostname());
+    return found("node", Node.class, node, View::nodes, (_, each) -> each.hostname());
   }
 
   private <T extends StoreObject> List<HistoryEntry> found(
@@ -78,7 +78,7 @@ public record HistoryApi(Present host, ServiceEntries services) implements Histo
         read(
             view,
             Instant.MAX,
-            (next, past, any) -> false,
+            (_, _, _) -> false,
             (object, words) -> type.isInstance(object) && isMeant(object, words.name(object), key));
     if (entries.isEmpty()
         && present.apply(view).stream()
@@ -98,14 +98,13 @@ public record HistoryApi(Present host, ServiceEntries services) implements Histo
     return read(
         host.view(),
         Instant.MAX,
-        (next, past, any) -> any && past.object(id) == null,
-        (object, words) -> object.id().equals(id));
+        (_, past, any) -> any && past.object(id) == null,
+        (object, _) -> object.id().equals(id));
   }
 
   @Override
   public List<HistoryEntry> during(Instant after, Instant upTo) {
-    return read(
-        host.view(), upTo, (next, past, any) -> !next.at().isAfter(after), (object, words) -> true);
+    return read(host.view(), upTo, (next, _, _) -> !next.at().isAfter(after), (_, _) -> true);
   }
 
   private static List<HistoryEntry> read(
@@ -149,7 +148,7 @@ public record HistoryApi(Present host, ServiceEntries services) implements Histo
               + ", not "
               + revision);
     }
-    return back(present, step -> step.revision() > revision, (past, last) -> past.state(revision));
+    return back(present, step -> step.revision() > revision, (past, _) -> past.state(revision));
   }
 
   @Override

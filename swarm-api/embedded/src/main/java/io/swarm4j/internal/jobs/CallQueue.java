@@ -192,7 +192,7 @@ public final class CallQueue implements Reconciler {
         && before.job() != null
         && after.job() != null
         && after.job().iteration() == before.job().iteration() + 1
-        && JobVariables.isCall(after.job().runs().get(0).parameters())
+        && JobVariables.isCall(after.job().runs().getFirst().parameters())
         && hasEnqueuedRuns(before);
   }
 
@@ -248,7 +248,7 @@ public final class CallQueue implements Reconciler {
   }
 
   private Set<RecordId> queueOf(ServiceId job) {
-    return queues.computeIfAbsent(job, id -> new LinkedHashSet<>());
+    return queues.computeIfAbsent(job, _ -> new LinkedHashSet<>());
   }
 
   private void serve(Transaction tx, ServiceId id) {

@@ -172,7 +172,7 @@ final class JobCall {
     if (!call.result.isDone()) {
       Timer limit = call.loop.schedule(timeout, () -> call.giveUp(timeout));
       Runnable unregister = host.beforeClose(call::close);
-      var _ = call.result.whenComplete((done, failure) -> call.end(limit, unregister));
+      var _ = call.result.whenComplete((_, _) -> call.end(limit, unregister));
       var unusedWithdrawal = context.abandoned().thenRun(call::leaveQueue);
       call.loop.execute(call::request);
     }
@@ -204,7 +204,7 @@ final class JobCall {
                 loop,
                 host.known().revision(),
                 commit -> check(commit.after(), commit.changes()),
-                gap -> checkAfterGap());
+                _ -> checkAfterGap());
       }
       // Submits the request to run the job without recording its reads for conflict detection. That
       // is safe because a queued request is checked again before its run starts. Each submission

@@ -101,7 +101,7 @@ public record JobsApi(Host host) implements Jobs {
       int allowed = service.spec().effectiveJob().concurrentRuns();
       throw new ConflictException(
           "run "
-              + Objects.requireNonNull(service.job()).active().get(0).iteration()
+              + Objects.requireNonNull(service.job()).active().getFirst().iteration()
               + " of job "
               + service.name()
               + " has not ended, and the job does not allow "
@@ -299,7 +299,7 @@ public record JobsApi(Host host) implements Jobs {
     JobRun known = run(service, iteration);
     return host.watches()
         .awaitAsync(view -> !isActive(view, service.id(), iteration), timeout)
-        .thenApply(inTime -> {
+        .thenApply(_ -> {
           Service now = host.known().service(service.id());
           JobRun latest = now == null || now.job() == null ? null : now.job().run(iteration);
           if (now == null || latest == null) {

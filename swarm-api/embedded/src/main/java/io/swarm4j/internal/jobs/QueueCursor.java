@@ -30,7 +30,7 @@ final class QueueCursor {
     if (!skippedUpTo.isEmpty()) {
       Position position = RequestQueue.positionOf(QueuedRequest.of(record));
       skippedUpTo.computeIfPresent(
-          position.lane(), (lane, last) -> position.compareTo(last) <= 0 ? null : last);
+          position.lane(), (_, last) -> position.compareTo(last) <= 0 ? null : last);
     }
   }
 

@@ -139,7 +139,7 @@ public final class QueueReport {
   }
 
   private static Map<String, String> withoutValues(List<String> names) {
-    return names.stream().collect(Collectors.toMap(name -> name, name -> ""));
+    return names.stream().collect(Collectors.toMap(name -> name, _ -> ""));
   }
 
   /**

@@ -97,7 +97,7 @@ public final class RequestStarter implements Reconciler {
     control = leader;
     advances =
         leader instanceof DueClock clock
-            ? clock.onAdvance(later -> dirty.addAll(queues.keySet()))
+            ? clock.onAdvance(_ -> dirty.addAll(queues.keySet()))
             : Timer.NONE;
     Stream.concat(Stream.of(Scope.DEFAULT), tx.scopes().stream().map(Scope::name))
         .forEach(scope ->
@@ -106,7 +106,7 @@ public final class RequestStarter implements Reconciler {
 
   private Served touch(Name name) {
     dirty.add(name);
-    return queues.computeIfAbsent(name, first -> new Served());
+    return queues.computeIfAbsent(name, _ -> new Served());
   }
 
   @Override
@@ -232,7 +232,7 @@ public final class RequestStarter implements Reconciler {
       leaveQuotaLine(name);
       return false;
     } else if (!QueueReport.whyOverQuota(tx, job, eligibility).isEmpty()) {
-      overQuota.computeIfAbsent(name.scope, scope -> new LinkedHashSet<>()).add(name);
+      overQuota.computeIfAbsent(name.scope, _ -> new LinkedHashSet<>()).add(name);
       return false;
     }
     leaveQuotaLine(name);
@@ -248,7 +248,7 @@ public final class RequestStarter implements Reconciler {
       served.pausing = true;
       control.after(
           RequestAttempts.PAUSE,
-          later -> {
+          _ -> {
             served.pausing = false;
             dirty.add(name);
           });
@@ -280,7 +280,7 @@ public final class RequestStarter implements Reconciler {
       served.alarm =
           control.after(
               left.compareTo(CLOCK_CHECK_INTERVAL) < 0 ? left : CLOCK_CHECK_INTERVAL,
-              later -> dirty.add(name));
+              _ -> dirty.add(name));
     }
     return immediate;
   }

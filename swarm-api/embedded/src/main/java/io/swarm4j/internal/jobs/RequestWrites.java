@@ -114,7 +114,7 @@ public final class RequestWrites {
         LOG,
         request
             + " is discarded, although a thread of task "
-            + tx.nameOf(working.get(0))
+            + tx.nameOf(working.getFirst())
             + " still runs, and can overlap with the next run");
   }
 

@@ -114,12 +114,7 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
       // Containers call each other directly, so a virtual address would only be a further open
       // port.
       plane.start(
-          states,
-          feed,
-          onEngine ? address -> false : this::isHeld,
-          plan.ports(),
-          discovery,
-          relays);
+          states, feed, onEngine ? _ -> false : this::isHeld, plan.ports(), discovery, relays);
     }
   }
 
@@ -175,7 +170,7 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     UserSpacePlane open = plane.running();
     return open == null
         ? CompletableFuture.completedFuture(false)
-        : open.setHalted(node, halted).thenApply(done -> true);
+        : open.setHalted(node, halted).thenApply(_ -> true);
   }
 
   /**

@@ -210,7 +210,7 @@ public final class LeaderNetwork extends UserSpaceNetwork {
 
   private static boolean isLoopback(Network ingress) {
     return !ingress.spec().pools().isEmpty()
-        && AddressPlan.isLoopback(ingress.spec().pools().get(0).subnet().first());
+        && AddressPlan.isLoopback(ingress.spec().pools().getFirst().subnet().first());
   }
 
   @Override

@@ -172,7 +172,7 @@ public final class NodeNetworks implements ManagerNetwork {
           all.add(one);
         });
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-        .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
+        .thenApply(_ -> all.stream().map(CompletableFuture::join).toList());
   }
 
   private static Diagnosis diagnosis(

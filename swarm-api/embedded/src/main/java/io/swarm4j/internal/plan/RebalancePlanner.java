@@ -38,7 +38,7 @@ public final class RebalancePlanner {
     Map<NodeId, Integer> gains = new LinkedHashMap<>();
     for (Move move : BalancingMoves.find(state, placement, Set.of(), now)) {
       Task task = Objects.requireNonNull(state.task(move.task()));
-      List<Step> ofService = steps.computeIfAbsent(task.serviceId(), any -> new ArrayList<>());
+      List<Step> ofService = steps.computeIfAbsent(task.serviceId(), _ -> new ArrayList<>());
       ofService.add(step(state, task, Action.START, move.to()));
       ofService.add(step(state, task, Action.STOP, move.from()));
       gains.merge(move.to(), 1, Integer::sum);

@@ -56,7 +56,7 @@ final class CommitBatch {
   boolean add(PendingCommit commit) {
     PendingCommit.Writes own = commit.writes();
     if (!commits.isEmpty()
-        && (!commit.context().actor().equals(commits.get(0).context().actor())
+        && (!commit.context().actor().equals(commits.getFirst().context().actor())
             || writes + own.count() > Draft.MAX_WRITES
             || bytes + own.bytes() > Draft.MAX_BYTES
             || own.dependencies().stream().anyMatch(specs::contains))) {
@@ -82,11 +82,11 @@ final class CommitBatch {
     for (PendingCommit commit : commits) {
       var _ = commit.context().abandoned().thenAccept(abandoned::complete);
     }
-    RequestContext first = commits.get(0).context();
+    RequestContext first = commits.getFirst().context();
     RequestContext context =
         new RequestContext(first.actor(), first.time(), first.deadline(), abandoned);
     try {
-      return commits.get(0).submit(context, this::write).thenApply(Outcome::revisions);
+      return commits.getFirst().submit(context, this::write).thenApply(Outcome::revisions);
     } catch (RuntimeException failure) {
       return CompletableFuture.failedFuture(failure);
     }
@@ -103,7 +103,7 @@ final class CommitBatch {
     List<PendingCommit> taken = commits.subList(0, Math.max(1, commits.size() >> halvings));
     Map<Premise.Key, Premise> before = new HashMap<>();
     for (PendingCommit commit : taken) {
-      commit.writes().targets().forEach(key -> before.computeIfAbsent(key, any -> key.asIn(tx)));
+      commit.writes().targets().forEach(key -> before.computeIfAbsent(key, _ -> key.asIn(tx)));
     }
     List<Long> revisions = writeUntilHiddenRemoval(tx, taken);
     List<PendingCommit> written = taken.subList(0, revisions.size());

@@ -46,7 +46,7 @@ public final class ControllerHost implements Controller.Registration {
     Check.of("control").present(controller, "controller").orThrow();
     user.watches().requireOpen();
     ControllerHost started = new ControllerHost(user, RecordsApi.of(user, records), controller);
-    var _ = started.closed.whenComplete((done, failure) -> started.endTerm());
+    var _ = started.closed.whenComplete((_, _) -> started.endTerm());
     user.watches().untilClosed(started.closed);
     user.watches().loop().execute(started::check);
     return started;

@@ -85,7 +85,7 @@ final class ControllerTerm {
             term.loop,
             view.revision(),
             term::changed,
-            gap -> term.wakeAll(term.host.known()));
+            _ -> term.wakeAll(term.host.known()));
     term.wakeAll(view);
     return term;
   }

@@ -127,7 +127,7 @@ final class Draft {
   State read(Premise.Key key) {
     requireOpen();
     content.seal(key.toString());
-    reads.computeIfAbsent(key, unread -> key.asIn(snapshot));
+    reads.computeIfAbsent(key, _ -> key.asIn(snapshot));
     if (steps.isEmpty()) {
       return snapshot;
     }

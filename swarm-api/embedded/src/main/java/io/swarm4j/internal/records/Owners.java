@@ -144,7 +144,7 @@ public final class Owners implements Reconciler {
     for (Id id : ((StoreTransaction) tx).ownedBy(owner)) {
       StoreObject object = tx.object(id);
       if (object != null && !(object instanceof Service) && !(object instanceof Scope)) {
-        waiting.computeIfAbsent(object.scope(), scope -> new LinkedHashSet<>()).add(id);
+        waiting.computeIfAbsent(object.scope(), _ -> new LinkedHashSet<>()).add(id);
         scopes.add(object.scope());
       }
     }
@@ -166,7 +166,7 @@ public final class Owners implements Reconciler {
         continue;
       }
       if (used.contains(id)) {
-        waiting.computeIfAbsent(scope, key -> new LinkedHashSet<>()).add(id);
+        waiting.computeIfAbsent(scope, _ -> new LinkedHashSet<>()).add(id);
       } else {
         tx.delete(id);
       }

@@ -116,7 +116,7 @@ public final class Receipts implements Reconciler {
           forget(deleted); // A new receipt may have the id of a deleted one.
           note(queue, receipt.id());
         } else if (change.after() == null && !ownDeletions.remove(receipt.id())) {
-          deleted.computeIfAbsent(queue, key -> new HashSet<>()).add(receipt.id());
+          deleted.computeIfAbsent(queue, _ -> new HashSet<>()).add(receipt.id());
         }
       }
     }
@@ -145,7 +145,7 @@ public final class Receipts implements Reconciler {
   }
 
   private void note(Queue queue, RecordId id) {
-    queues.computeIfAbsent(queue, key -> new ArrayDeque<>()).add(id);
+    queues.computeIfAbsent(queue, _ -> new ArrayDeque<>()).add(id);
     count++;
   }
 

@@ -56,7 +56,7 @@ final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
 
   private void resumeAfter(CompletionStage<?> barrier) {
     var _ =
-        barrier.whenComplete((done, failure) -> {
+        barrier.whenComplete((_, failure) -> {
           if (failure == null) {
             View view = records.host().known();
             watches.callbacks().execute(() -> resume(view));
@@ -126,7 +126,7 @@ final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
   }
 
   private void report(String name, @Nullable StoredRecord record) {
-    reported.compute(name, (key, before) -> record == null ? null : record.meta());
+    reported.compute(name, (_, _) -> record == null ? null : record.meta());
     try {
       if (!closed) {
         listener.accept(name, Optional.ofNullable(record).map(records::decode));

@@ -116,13 +116,13 @@ public final class SharedEnqueues {
       for (Waiter waiter : awaited) {
         var _ = waiter.context().abandoned().thenAccept(abandoned::complete);
       }
-      RequestContext first = awaited.get(0).context();
+      RequestContext first = awaited.getFirst().context();
       RequestContext context =
           new RequestContext(first.actor(), first.time(), first.deadline(), abandoned);
       try {
         var _ =
             host.admit(context, tx -> write(tx, awaited))
-                .whenComplete((outcome, failure) -> answered(failure));
+                .whenComplete((_, failure) -> answered(failure));
       } catch (RuntimeException failure) {
         answered(failure);
       }

@@ -119,7 +119,7 @@ public final class TransactCall {
 
   /** Starts the transaction before the thread's next ones, and completes with the given outcome. */
   public <T> CompletionStage<T> startInOrder(Supplier<T> outcome) {
-    return start(true, result.thenApply(revision -> outcome.get()));
+    return start(true, result.thenApply(_ -> outcome.get()));
   }
 
   /**
@@ -232,13 +232,13 @@ public final class TransactCall {
             .enter(host.scopeId(), context.actor(), ordersLaterCalls && !host.state().isLeading());
     if (own != null) {
       place = own;
-      var _ = result.whenComplete((revision, failure) -> own.leave());
+      var _ = result.whenComplete((_, _) -> own.leave());
     }
     if (mayOverlookRepeat()) {
       var _ =
           host.state()
               .caughtUp()
-              .whenComplete((done, failure) -> offLoop(() -> attempt(failure == null)));
+              .whenComplete((_, failure) -> offLoop(() -> attempt(failure == null)));
     } else {
       attempt(false);
     }
@@ -324,7 +324,7 @@ public final class TransactCall {
       }
       // An abandoned call must release its data at once, even if its lane is stuck.
       context.failWhenAbandoned(result);
-      var _ = result.whenComplete((revision, failure) -> call.end(false));
+      var _ = result.whenComplete((_, _) -> call.end(false));
       place.fill(this);
     }
 

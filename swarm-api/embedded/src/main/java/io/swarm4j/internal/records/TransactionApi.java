@@ -102,7 +102,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
     draft.overwrite(
         key,
         record.value().size(),
-        (tx, ids, pins) -> {
+        (tx, _, _) -> {
           requireLive(tx, key.scope(), records.host().scopeId());
           StoredRecord present = tx.record(record.id());
           if (always || present == null || !present.value().equals(record.value())) {
@@ -125,7 +125,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
     draft.write(
         key,
         0,
-        (tx, ids, pins) -> {
+        (tx, _, _) -> {
           requireLive(tx, key.scope(), own.host().scopeId());
           if (key.find(tx) instanceof StoredRecord present) {
             Owners.remove(tx, present.id());
@@ -163,7 +163,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
         key(Premise.Type.SERVICE, service),
         String.class,
         "autoscale " + replicas,
-        (tx, ids, pins) -> services().autoscale(tx, named(tx, service), replicas));
+        (tx, _, _) -> services().autoscale(tx, named(tx, service), replicas));
   }
 
   private ServicesApi services() {
@@ -176,7 +176,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
         key(Premise.Type.NETWORK, spec.name()),
         NetworkSpec.class,
         spec,
-        (tx, ids, pins) -> {
+        (tx, ids, _) -> {
           NetworkId id = ids.network();
           // Skips the write in a preview if the network already exists. A preview runs the
           // transaction's writes on a private copy of the state, to serve its reads. Only the real
@@ -193,7 +193,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
         key(Premise.Type.SECRET, spec.name()),
         SecretSpec.class,
         spec,
-        (tx, ids, pins) -> new SecretsApi(host).apply(tx, spec, ids));
+        (tx, ids, _) -> new SecretsApi(host).apply(tx, spec, ids));
   }
 
   @Override
@@ -202,7 +202,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
         key(Premise.Type.CONFIG, spec.name()),
         ConfigSpec.class,
         spec,
-        (tx, ids, pins) -> new ConfigsApi(host).apply(tx, spec, ids));
+        (tx, ids, _) -> new ConfigsApi(host).apply(tx, spec, ids));
   }
 
   @Override
@@ -211,7 +211,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
         key(Premise.Type.SERVICE, name),
         String.class,
         "remove",
-        (tx, ids, pins) -> {
+        (tx, _, _) -> {
           Service present = tx.serviceNamed(name);
           if (present != null) {
             RequestWrites.removeWithRequests(tx, present);
@@ -225,7 +225,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
         key(Premise.Type.SERVICE, service),
         String.class,
         "promote",
-        (tx, ids, pins) -> ServiceWrites.promote(tx, named(tx, service)));
+        (tx, _, _) -> ServiceWrites.promote(tx, named(tx, service)));
   }
 
   @Override
@@ -234,7 +234,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
         key(Premise.Type.SERVICE, service),
         String.class,
         "abort",
-        (tx, ids, pins) -> ServiceWrites.abort(tx, named(tx, service)));
+        (tx, _, _) -> ServiceWrites.abort(tx, named(tx, service)));
   }
 
   @Override
@@ -250,8 +250,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
         String.class,
         "run",
         JobsApi.size(given) + trace.length(),
-        (tx, ids, pins) ->
-            JobsApi.start(tx, JobsApi.find(tx, named(tx, job).name()), given, trace));
+        (tx, _, _) -> JobsApi.start(tx, JobsApi.find(tx, named(tx, job).name()), given, trace));
     Service started = service(job).orElseThrow();
     return Objects.requireNonNull(Objects.requireNonNull(started.job()).latest()).iteration();
   }
@@ -277,7 +276,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
         String.class,
         "",
         request.size(),
-        (tx, ids, pins) -> {
+        (tx, _, _) -> {
           if (draft.isPreview(tx)) {
             request.preview(tx);
           } else {
@@ -307,7 +306,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
     Premise.Key key =
         new Premise.Key(Premise.Type.SCOPE, "", "", Objects.requireNonNull(name, "name"));
     draft.content().add(ScopeQuota.class, Objects.requireNonNull(quota, "quota"));
-    draft.write(key, 0, (tx, ids, pins) -> ScopesApi.apply(tx, name, quota, ids.scope()));
+    draft.write(key, 0, (tx, ids, _) -> ScopesApi.apply(tx, name, quota, ids.scope()));
     return written(key);
   }
 
@@ -369,7 +368,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
       Premise.Key owner = kind.key(name);
       draft.content().add("owned by " + owner);
       draft.restsOn(owner);
-      draft.amend(key, (tx, ids, pins) -> adopt(tx, key, owner));
+      draft.amend(key, (tx, _, _) -> adopt(tx, key, owner));
     };
   }
 

@@ -50,7 +50,7 @@ final class WaitingEnqueues {
     int bytes = 0;
     while (!others.isEmpty() && taken.size() < maxCount && bytes < maxBytes) {
       taken.add(others.remove());
-      bytes += taken.get(taken.size() - 1).size();
+      bytes += taken.getLast().size();
     }
     if (taken.isEmpty()) {
       waiting.remove(caller);

@@ -208,7 +208,7 @@ public final class DeclaredServices implements Reconciler {
             .computeIfAbsent(
                 encoded, each -> decoded.containsKey(each) ? decoded.get(each) : read(each))
             .ifPresent(each ->
-                declared.computeIfAbsent(each.key(), name -> new Candidates()).add(each, node));
+                declared.computeIfAbsent(each.key(), _ -> new Candidates()).add(each, node));
       }
     }
     decoded = known;
@@ -263,7 +263,7 @@ public final class DeclaredServices implements Reconciler {
       return;
     }
 
-    new SpecValidator(tx.in(Scope.DEFAULT), container -> List.of(), List.of())
+    new SpecValidator(tx.in(Scope.DEFAULT), _ -> List.of(), List.of())
         .declaredService(present, spec);
     if (present != null && !replaces) {
       ServiceWrites.update(tx, present, spec);

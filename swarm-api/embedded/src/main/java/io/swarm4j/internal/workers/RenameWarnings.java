@@ -27,7 +27,7 @@ final class RenameWarnings {
     Map<Group, List<String>> groups = new LinkedHashMap<>();
     declared.forEach((name, worker) ->
         groups
-            .computeIfAbsent(new Group(worker.kind(), worker.nodes()), any -> new ArrayList<>())
+            .computeIfAbsent(new Group(worker.kind(), worker.nodes()), _ -> new ArrayList<>())
             .add(name));
     Set<Set<List<String>>> found = new HashSet<>();
     for (var one : groups.entrySet()) {

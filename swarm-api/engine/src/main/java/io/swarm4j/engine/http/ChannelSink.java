@@ -121,7 +121,7 @@ final class ChannelSink implements Sink {
     } else {
       long sentBytes = bytes;
       long sentWeight = batchWeight;
-      last.addListener(done -> batchSent(sentBytes, sentWeight));
+      last.addListener(_ -> batchSent(sentBytes, sentWeight));
       channel.flush();
     }
   }
@@ -155,7 +155,7 @@ final class ChannelSink implements Sink {
     if (!finished) {
       finished = true;
       Object last = chunks ? LastHttpContent.EMPTY_LAST_CONTENT : Unpooled.EMPTY_BUFFER;
-      channel.writeAndFlush(last).addListener(done -> afterEnd.run());
+      channel.writeAndFlush(last).addListener(_ -> afterEnd.run());
     }
   }
 

@@ -213,7 +213,7 @@ public final class HttpServer implements AutoCloseable {
         channel instanceof UnixChannel
             ? budgeted.connections().acceptOperator(closer)
             : budgeted.connections().accept(address, closer);
-    channel.closeFuture().addListener(closed -> share.closed());
+    channel.closeFuture().addListener(_ -> share.closed());
     return share;
   }
 

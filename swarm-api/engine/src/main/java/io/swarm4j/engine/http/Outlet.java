@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public interface Outlet {
 
   /** An outlet that proxies no requests. */
-  Outlet NONE = head -> null;
+  Outlet NONE = _ -> null;
 
   /**
    * Returns the server to which a request is proxied, or null to handle the request locally.

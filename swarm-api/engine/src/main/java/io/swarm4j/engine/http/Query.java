@@ -17,7 +17,7 @@ public record Query(Map<String, List<String>> values) {
   /** Returns the first value of a parameter, or null if the parameter is absent. */
   public @Nullable String get(String name) {
     List<String> all = values.get(name);
-    return all == null || all.isEmpty() ? null : all.get(0);
+    return all == null || all.isEmpty() ? null : all.getFirst();
   }
 
   /** Returns the first value of a parameter, or {@code fallback} if the parameter is absent. */

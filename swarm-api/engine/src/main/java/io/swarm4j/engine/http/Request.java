@@ -73,7 +73,7 @@ public record Request(
    */
   public Request withParameter(String name, @Nullable String value) {
     Map<String, List<String>> values = new TreeMap<>(query.values());
-    values.compute(name, (key, old) -> value == null ? null : List.of(value));
+    values.compute(name, (_, _) -> value == null ? null : List.of(value));
     return new Request(
         method, segments, isFolder, new Query(values), headers, body, local, certificate, upload);
   }

@@ -373,7 +373,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
         .set(HttpHeaderNames.CONTENT_TYPE, "application/json")
         .set(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes())
         .set(HttpHeaderNames.CONNECTION, "close");
-    context.writeAndFlush(response).addListener(done -> context.close());
+    context.writeAndFlush(response).addListener(_ -> context.close());
   }
 
   static Response.Whole error(int status, String message) {

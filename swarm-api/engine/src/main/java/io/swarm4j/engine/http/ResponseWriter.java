@@ -138,7 +138,7 @@ final class ResponseWriter {
         .writeAndFlush(response)
         .addListener(
             (ChannelFutureListener)
-                done -> {
+                _ -> {
                   Response.Incoming incoming = takenOver.takeover().start(out);
                   context.pipeline().addLast(new RawReader(incoming, out));
                   context.pipeline().remove(RequestReader.class);

@@ -53,7 +53,7 @@ public record ApiVersion(int major, int minor, boolean implied) implements Compa
     if (request.segments().isEmpty()) {
       return null;
     }
-    return parse(request.segments().get(0));
+    return parse(request.segments().getFirst());
   }
 
   /** Parses a version such as {@code v1.41}, or returns null if the text is not a version. */

@@ -37,7 +37,7 @@ public final class ContainerIndex implements AutoCloseable, ChangeFeed.Listener 
     tasks.clear();
     view.tasks().forEach(this::add);
     revision = view.revision();
-    watch = SwarmInternals.follow(swarm, revision, change -> true, this);
+    watch = SwarmInternals.follow(swarm, revision, _ -> true, this);
   }
 
   private void add(Task task) {

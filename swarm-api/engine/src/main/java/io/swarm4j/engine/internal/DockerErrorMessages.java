@@ -21,7 +21,7 @@ final class DockerErrorMessages {
           text("(Service|Network)Spec\\.name", DockerErrorMessages::name),
           text(
               "(Secret|Config)Spec\\.name",
-              fault ->
+              _ ->
                   "invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the start and end"
                       + " character must be [a-zA-Z0-9]"),
           text("SecretSpec\\.data", fault -> data("secret", 512_000, fault)),
@@ -47,31 +47,28 @@ final class DockerErrorMessages {
                       + " in HealthConfig cannot be less than 1ms"),
           text(
               "HealthCheck\\.retries",
-              fault -> "ContainerSpec: Retries in HealthConfig cannot be negative"),
+              _ -> "ContainerSpec: Retries in HealthConfig cannot be negative"),
           text(
-              "EndpointSpec\\.ports\\[.*",
-              fault -> "EndpointSpec: duplicate published ports provided"),
+              "EndpointSpec\\.ports\\[.*", _ -> "EndpointSpec: duplicate published ports provided"),
           text(
               "EndpointSpec\\.ports",
-              fault ->
-                  "EndpointSpec: port published with ingress mode can't be used with dnsrr mode"),
-          text("RestartPolicy\\.delay", fault -> "TaskSpec: restart-delay cannot be negative"),
-          text("RestartPolicy\\.window", fault -> "TaskSpec: restart-window cannot be negative"),
-          text("UpdatePolicy\\.delay", fault -> "TaskSpec: update-delay cannot be negative"),
-          text("UpdatePolicy\\.monitor", fault -> "TaskSpec: update-monitor cannot be negative"),
+              _ -> "EndpointSpec: port published with ingress mode can't be used with dnsrr mode"),
+          text("RestartPolicy\\.delay", _ -> "TaskSpec: restart-delay cannot be negative"),
+          text("RestartPolicy\\.window", _ -> "TaskSpec: restart-window cannot be negative"),
+          text("UpdatePolicy\\.delay", _ -> "TaskSpec: update-delay cannot be negative"),
+          text("UpdatePolicy\\.monitor", _ -> "TaskSpec: update-monitor cannot be negative"),
           text(
               "UpdatePolicy\\.maxFailureRatio",
-              fault -> "TaskSpec: update-maxfailureratio cannot be less than 0 or bigger than 1"),
-          text("Replicated\\.replicas", fault -> "Number of replicas must be non-negative"),
-          text("NetworkSpec\\.attachable", fault -> "ingress network cannot be attachable"),
+              _ -> "TaskSpec: update-maxfailureratio cannot be less than 0 or bigger than 1"),
+          text("Replicated\\.replicas", _ -> "Number of replicas must be non-negative"),
+          text("NetworkSpec\\.attachable", _ -> "ingress network cannot be attachable"),
           text(
-              "ClusterSpec\\.certificateExpiry",
-              fault -> "minimum certificate expiry time is: 1h0m0s"),
-          text("ServiceSpec\\.update", fault -> "Jobs may not have an update config"),
-          text("ServiceSpec\\.rollback", fault -> "Jobs may not have a rollback config"),
+              "ClusterSpec\\.certificateExpiry", _ -> "minimum certificate expiry time is: 1h0m0s"),
+          text("ServiceSpec\\.update", _ -> "Jobs may not have an update config"),
+          text("ServiceSpec\\.rollback", _ -> "Jobs may not have a rollback config"),
           text(
               "ServiceSpec\\.task",
-              fault -> "TaskTemplate is missing; set at least TaskTemplate.ContainerSpec.Image"),
+              _ -> "TaskTemplate is missing; set at least TaskTemplate.ContainerSpec.Image"),
           text(
               "ServiceSpec\\.task\\.networks\\[\\d+]",
               fault ->

@@ -79,7 +79,7 @@ public final class Endpoint implements AutoCloseable {
    * swarm itself, and does not need to be closed.
    */
   public Endpoint(ScopeSeat seat, EventHub events) {
-    this(new Access(seat, false, null, null, true), swarm -> events);
+    this(new Access(seat, false, null, null, true), _ -> events);
   }
 
   private Endpoint(Access access, Function<Swarm, EventHub> hub) {

@@ -149,11 +149,12 @@ public record TaskContainers(
     }
     List<Task> found =
         reference.isEmpty() || state.tasks().isEmpty() ? List.of() : startingWith(reference, state);
-    for (Predicate<Task> near : List.<Predicate<Task>>of(this::isHere, task -> true)) {
+    for (Predicate<Task> near : List.<Predicate<Task>>of(this::isHere, _ -> true)) {
       List<Task> candidates = found.stream().filter(near).toList();
       if (candidates.size() == 1
           || candidates.stream().anyMatch(task -> id(task).equals(reference))) {
-        return candidates.get(0); // The candidates are sorted by id, so an exact match is first.
+        return candidates
+            .getFirst(); // The candidates are sorted by id, so an exact match is first.
       } else if (candidates.size() > 1) {
         throw new ApiException(
             400, "multiple IDs found with provided prefix: " + reference + "; use a longer prefix");

@@ -121,7 +121,7 @@ public final class ClusterJson {
    */
   private static void checkTicks(Map<String, Long> settings) {
     Map<String, Long> all = new LinkedHashMap<>(RAFT);
-    settings.forEach((name, value) -> all.computeIfPresent(name, (n, u) -> value == 0 ? u : value));
+    settings.forEach((name, value) -> all.computeIfPresent(name, (_, u) -> value == 0 ? u : value));
     long election = all.getOrDefault(ELECTION, 0L);
     long heartbeat = all.getOrDefault(HEARTBEAT, 0L);
     Check.of("Raft")

@@ -78,7 +78,7 @@ public final class ContainerJson {
         Json.object()
             .put("Id", id(task))
             .put("Created", Json.time(task.meta().createdAt()))
-            .put("Path", command.isEmpty() ? "" : command.get(0));
+            .put("Path", command.isEmpty() ? "" : command.getFirst());
     ArrayNode args = node.putArray("Args");
     command.stream().skip(1).forEach(args::add);
     node.set("State", state(task));

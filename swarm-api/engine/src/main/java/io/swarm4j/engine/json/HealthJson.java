@@ -42,7 +42,7 @@ final class HealthJson {
 
   private static Probe probe(List<String> test) {
     List<String> rest = test.subList(1, test.size());
-    return switch (test.get(0)) {
+    return switch (test.getFirst()) {
       case NONE -> new Probe.Disabled();
       case EXEC -> new Probe.Exec(rest);
       case SHELL -> new Probe.Shell(String.join(" ", rest));

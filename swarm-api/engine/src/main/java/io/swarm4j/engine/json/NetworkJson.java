@@ -227,7 +227,7 @@ public final class NetworkJson {
                 .addObject()
                 .put("Name", view.nameOf(task) + "." + task.id())
                 .put("EndpointID", task.id().toString())
-                .put("EndpointIP", place.addresses().get(0).address().toString())
+                .put("EndpointIP", place.addresses().getFirst().address().toString())
                 .putObject("Info")
                 .put("Host IP", host.status().address());
           }

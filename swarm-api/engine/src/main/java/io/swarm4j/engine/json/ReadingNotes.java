@@ -87,7 +87,7 @@ final class ReadingNotes {
       return Objects.requireNonNull(whole);
     }
     if (refusals.size() == 1) {
-      throw refusals.get(0);
+      throw refusals.getFirst();
     }
     throw refusals.stream().allMatch(MalformedRequestException.class::isInstance)
         ? new MalformedRequestException(faults)

@@ -66,7 +66,7 @@ final class ResourcesJson {
       throw Json.refuse(
           "GenericResources", found.toString(), "a NamedResourceSpec or a DiscreteResourceSpec");
     }
-    return found.get(0);
+    return found.getFirst();
   }
 
   static ObjectNode write(ResourceRequirements requirements) {

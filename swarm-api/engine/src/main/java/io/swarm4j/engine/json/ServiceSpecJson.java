@@ -96,7 +96,7 @@ public final class ServiceSpecJson {
               Long replicas = mode.maybeNumber("Replicas");
               return new ServiceMode.Replicated(replicas == null ? 1 : count(replicas, "Replicas"));
             });
-    ServiceMode global = fields.object("Global", mode -> new ServiceMode.Global());
+    ServiceMode global = fields.object("Global", _ -> new ServiceMode.Global());
     ServiceMode job =
         fields.object(
             "ReplicatedJob",
@@ -107,7 +107,7 @@ public final class ServiceSpecJson {
               return new ServiceMode.ReplicatedJob(
                   most, total == null ? most : count(total, "TotalCompletions"));
             });
-    ServiceMode globalJob = fields.object("GlobalJob", mode -> new ServiceMode.GlobalJob());
+    ServiceMode globalJob = fields.object("GlobalJob", _ -> new ServiceMode.GlobalJob());
     ServiceMode chosen = null;
     for (ServiceMode mode : new ServiceMode[] {replicated, global, job, globalJob}) {
       if (mode != null && chosen != null) {

@@ -30,7 +30,7 @@ record TaskAttachment(@Nullable Network network, List<Subnet> addresses) {
     Map<NetworkId, List<Ip>> byNetwork = new LinkedHashMap<>();
     for (Attachment attachment : task.attachments()) {
       byNetwork
-          .computeIfAbsent(attachment.network(), id -> new ArrayList<>())
+          .computeIfAbsent(attachment.network(), _ -> new ArrayList<>())
           .add(attachment.address());
     }
     List<TaskAttachment> places = new ArrayList<>();

@@ -25,10 +25,10 @@ final class TlsJson {
    */
   TlsJson(@Nullable Authority authority) {
     if (authority != null) {
-      roots.add(Certificates.parse(authority.root()).get(0));
+      roots.add(Certificates.parse(authority.root()).getFirst());
       Authority.Rotation rotation = authority.rotation();
       if (rotation != null) {
-        roots.add(Certificates.parse(rotation.root()).get(0));
+        roots.add(Certificates.parse(rotation.root()).getFirst());
       }
     }
   }
@@ -36,8 +36,8 @@ final class TlsJson {
   ObjectNode ofSwarm() {
     ObjectNode node = Json.object();
     if (!roots.isEmpty()) {
-      putRoot(node, roots.get(0));
-      putIssuer(node, roots.get(0));
+      putRoot(node, roots.getFirst());
+      putIssuer(node, roots.getFirst());
     }
     return node;
   }

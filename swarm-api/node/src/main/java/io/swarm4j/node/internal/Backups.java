@@ -42,7 +42,7 @@ public final class Backups {
   public static String write(ManagerPart part, Path file, Time time) {
     Instant began = time.now();
     boolean complete =
-        part.caughtUp().handle((done, failure) -> failure == null).toCompletableFuture().join();
+        part.caughtUp().handle((_, failure) -> failure == null).toCompletableFuture().join();
     return write(complete ? part.view() : ownState(part, file), complete, began, file);
   }
 

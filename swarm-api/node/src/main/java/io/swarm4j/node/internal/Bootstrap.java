@@ -78,7 +78,7 @@ public record Bootstrap(NodeSettings settings, Authority authority, NodeCredenti
       byte[] request = CertificateAuthority.request(pair);
       chain =
           SwarmAuthority.ask(external, request, identity, settings.cluster().certificateExpiry());
-      root = chain.get(chain.size() - 1);
+      root = chain.getLast();
       key = new Payload(new byte[0]);
     }
     return new Bootstrap(

@@ -46,7 +46,7 @@ final class FenceCommand {
           thread.start();
           Callbacks.whenComplete(
               result,
-              (text, failure) -> {
+              (_, _) -> {
                 if (result.isCancelled()) {
                   thread.interrupt();
                 }

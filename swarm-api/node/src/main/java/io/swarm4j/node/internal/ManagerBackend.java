@@ -72,13 +72,13 @@ record ManagerBackend(
   @Override
   public CompletionStage<?> caughtUp() {
     // Waits even on the leader, because a leader may have been replaced without knowing it.
-    return part.caughtUp().thenCompose(done -> migrated());
+    return part.caughtUp().thenCompose(_ -> migrated());
   }
 
   /** Waits until the state has been migrated, by means of a request that writes nothing. */
   private CompletionStage<Boolean> migrated() {
     return Migrations.arePending(known())
-        ? forwarder.submit(RequestContext.capture(time), tx -> true)
+        ? forwarder.submit(RequestContext.capture(time), _ -> true)
         : CompletableFuture.completedFuture(true);
   }
 

@@ -211,7 +211,7 @@ class ManagerHealth {
           successors.stream()
               .filter(id -> id.compareTo(id()) > 0)
               .findFirst()
-              .orElse(successors.get(0));
+              .orElse(successors.getFirst());
       LOG.warn(
           "this manager hands the leadership to {}, because {}",
           successor,
@@ -240,7 +240,7 @@ class ManagerHealth {
    */
   CompletionStage<Void> track(CompletionStage<Void> read) {
     pendingReads.incrementAndGet();
-    return read.whenComplete((done, failure) -> {
+    return read.whenComplete((_, failure) -> {
       readFailed = failure != null;
       readAnswered = failure == null;
       pendingReads.decrementAndGet();
@@ -372,7 +372,7 @@ class ManagerHealth {
   void transferLeadership(String successor, Runnable onFailure) {
     Callbacks.whenComplete(
         part.group().transferLeadership(successor),
-        (done, failure) -> {
+        (_, failure) -> {
           if (failure != null) {
             onFailure.run();
           }

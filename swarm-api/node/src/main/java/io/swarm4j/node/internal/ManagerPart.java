@@ -557,7 +557,7 @@ public final class ManagerPart implements AutoCloseable {
   private CompletionStage<Void> barrier() {
     return health
         .track(group.barrier())
-        .thenCompose(read -> {
+        .thenCompose(_ -> {
           NodeId leading = group.leader();
           boolean other = leading != null && !leading.equals(self);
           return other || manager.isLeading()
@@ -708,7 +708,7 @@ public final class ManagerPart implements AutoCloseable {
   public CompletionStage<Void> rotateKeys() {
     return group
         .rotateKeys()
-        .whenComplete((done, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure != null) {
             LOG.warn("the data key was not rotated: {}", failure.getMessage());
           }

@@ -119,7 +119,7 @@ public record ManagerRpcService(
     return early
         .decided()
         .thenCompose(
-            now -> chain.forwarded(write, assembly.request(write), manager.control()::submit))
+            _ -> chain.forwarded(write, assembly.request(write), manager.control()::submit))
         .thenApply(
             outcome -> new WriteOutcome(outcome.committed(), outcome.newest(), outcome.refusal()));
   }
@@ -130,15 +130,15 @@ public record ManagerRpcService(
     HostPort.parse(request.address());
     HostPort.parse(request.raft());
     return requireOnly(caller, request)
-        .thenCompose(only -> manager.control().submit(tx -> requireManager(tx, caller)))
-        .thenCompose(node -> {
+        .thenCompose(_ -> manager.control().submit(tx -> requireManager(tx, caller)))
+        .thenCompose(_ -> {
           learned.accept(caller, request.raft());
           // Replaces an address that the caller has suggested before it moved again.
           group.suggest(caller, HostPort.parse(request.raft()));
           return group.add(caller);
         })
-        .thenCompose(added -> manager.control().submit(tx -> recordAddresses(tx, caller, request)))
-        .whenComplete((done, failure) -> removeIfDemoted(caller, failure));
+        .thenCompose(_ -> manager.control().submit(tx -> recordAddresses(tx, caller, request)))
+        .whenComplete((_, failure) -> removeIfDemoted(caller, failure));
   }
 
   @Override
@@ -230,7 +230,7 @@ public record ManagerRpcService(
         caller.role() == NodeRole.MANAGER
             ? group.remove(caller.node())
             : CompletableFuture.completedFuture(null);
-    return out.thenCompose(gone ->
+    return out.thenCompose(_ ->
         manager.control().submit(tx -> new Done(Departures.markDown(tx, caller.node(), request))));
   }
 

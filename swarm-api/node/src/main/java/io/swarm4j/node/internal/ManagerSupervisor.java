@@ -86,7 +86,7 @@ final class ManagerSupervisor {
   private final Loops loops;
   private final Assembly assembly;
   private volatile @Nullable RunningManager running;
-  private Consumer<@Nullable Host> hostListener = any -> {};
+  private Consumer<@Nullable Host> hostListener = _ -> {};
   private @Nullable AutoCloseable following;
 
   /**
@@ -163,7 +163,7 @@ final class ManagerSupervisor {
    */
   private void followOnceCaughtUp(ManagerPart part) {
     part.caughtUp()
-        .whenComplete((done, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure == null) {
             loops.roles().execute(() -> follow(part));
           } else if (manager() == part) {
@@ -245,7 +245,7 @@ final class ManagerSupervisor {
       return;
     }
     announce(part, ANNOUNCE_LIMIT)
-        .whenComplete((done, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure == null || manager() != part) {
             return;
           }

@@ -1005,7 +1005,7 @@ public final class MemberNode implements AutoCloseable {
     }
     calls
         .call(NodeProtocol.DRAIN, new DrainRequest(false), ManagerSupervisor.ANNOUNCE_LIMIT)
-        .whenComplete((done, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure == null) {
             directory.saveDrained(false);
           } else {

@@ -253,7 +253,7 @@ public final class NodeLifecycle<M> {
   boolean tryRun(Operation operation, Runnable work) {
     Optional<Transition> transition = Joining.await(tryBegin(operation));
     try {
-      transition.ifPresent(begun -> work.run());
+      transition.ifPresent(_ -> work.run());
     } finally {
       transition.ifPresent(begun -> Joining.await(begun.end()));
     }
@@ -332,7 +332,7 @@ public final class NodeLifecycle<M> {
   private <T> CompletionStage<T> orOnceClosed(
       CompletableFuture<T> request, Consumer<CompletableFuture<T>> answer) {
     return CompletableFuture.anyOf(request, closed)
-        .thenCompose(first -> {
+        .thenCompose(_ -> {
           if (!request.isDone()) {
             answer.accept(request);
           }

@@ -54,7 +54,7 @@ record PeerCheck(NodeId self, Supplier<View> states, Time time) {
       }
     }
     return CompletableFuture.allOf(tries.toArray(CompletableFuture[]::new))
-        .thenApply(done -> {
+        .thenApply(_ -> {
           List<Difference> found =
               tries.stream().map(CompletableFuture::join).filter(Objects::nonNull).toList();
           long revision = view.revision();

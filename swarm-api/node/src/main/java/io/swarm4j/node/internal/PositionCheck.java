@@ -106,7 +106,7 @@ final class PositionCheck {
             .map(peer -> diagnose(peer, found, notices).toCompletableFuture())
             .toArray(CompletableFuture[]::new);
     return CompletableFuture.allOf(exchanges)
-        .handle((all, incomplete) -> {
+        .handle((_, _) -> {
           if (progress().isBehind()) {
             found.add(behind(name));
           }

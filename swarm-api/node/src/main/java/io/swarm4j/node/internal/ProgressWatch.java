@@ -130,7 +130,7 @@ class ProgressWatch {
 
   CompletionStage<?> probe(Route route) {
     return switch (route) {
-      case CALLS -> part.caughtUp().thenCompose(current -> callLeader());
+      case CALLS -> part.caughtUp().thenCompose(_ -> callLeader());
       case WATCHES ->
           onAllHosts(host -> CompletableFuture.runAsync(() -> {}, host.watches().loop()));
       case CALLBACKS -> onAllHosts(host -> host.taskAccess().callbacksProgress());
@@ -146,7 +146,7 @@ class ProgressWatch {
         ? CompletableFuture.completedFuture(null)
         : node.calls()
             .call(NodeProtocol.RESOLVE, new Question("localhost", List.of()), CALL_LIMIT)
-            .thenAccept(answer -> {});
+            .thenAccept(_ -> {});
   }
 
   private CompletionStage<?> onAllHosts(Function<Host, CompletableFuture<?>> probe) {
@@ -175,7 +175,7 @@ class ProgressWatch {
         underWay = true;
         Callbacks.whenComplete(
             CompletableFuture.completedFuture(route).thenCompose(ProgressWatch.this::probe),
-            (done, failed) -> loop.execute(() -> answered(failed)));
+            (_, failed) -> loop.execute(() -> answered(failed)));
       }
     }
 

@@ -77,7 +77,7 @@ public final class Rehearsal implements RuntimeFactory, NodeNetwork {
       NodeSettings settings, Loop loop, Log log, ManagerNetwork network, Reconciler roster) {
     Time time = settings.time();
     return new ManagerAssembly(
-        time, loop, time.newChance(), log, network, (state, made) -> false, List.of(roster));
+        time, loop, time.newChance(), log, network, (_, _) -> false, List.of(roster));
   }
 
   @Override

@@ -88,7 +88,7 @@ public final class WorkerPart implements AutoCloseable {
   private <T> void callUntilDelivered(MethodDescriptor<T, Done> method, T request) {
     calls
         .call(method, request, TELL_LIMIT)
-        .whenComplete((done, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure != null
               && Failures.cause(failure) instanceof UnavailableException
               && !calls.isClosed()) {

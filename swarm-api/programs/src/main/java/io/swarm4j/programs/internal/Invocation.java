@@ -26,7 +26,7 @@ record Invocation(ProgramSpec program, List<String> args) {
     if (words.isEmpty()) {
       return new Invocation(image, image.args());
     }
-    String first = words.get(0);
+    String first = words.getFirst();
     List<String> rest = words.subList(1, words.size());
     ProgramSpec command = command(image, first);
     boolean project = ComposeProject.includes(service);

@@ -47,7 +47,7 @@ final class JavaCommand {
     if (program.kind() == Kind.JAR) {
       words.add("-jar");
     } else if (isInBootJar(program)) {
-      words.addAll(List.of("-Dloader.main=" + program.words().get(0), BOOT_LAUNCHER));
+      words.addAll(List.of("-Dloader.main=" + program.words().getFirst(), BOOT_LAUNCHER));
       return words;
     }
     words.addAll(program.words());
@@ -73,7 +73,7 @@ final class JavaCommand {
     }
     List<String> options = new ArrayList<>();
     if (program.kind() == Kind.JAR) {
-      checkJar(Path.of(program.words().get(0)));
+      checkJar(Path.of(program.words().getFirst()));
     } else {
       options.add("@" + classPathFile(program, folder));
     }
@@ -203,7 +203,7 @@ final class JavaCommand {
     if (loader == null || !program.classPath().isEmpty()) {
       return false;
     }
-    URL main = loader.getResource(program.words().get(0).replace('.', '/') + ".class");
+    URL main = loader.getResource(program.words().getFirst().replace('.', '/') + ".class");
     return main != null && main.toString().startsWith("jar:nested:");
   }
 }

@@ -40,7 +40,7 @@ final class MountPoints {
     Files.createDirectories(link.getParent());
     Files.deleteIfExists(link);
     Files.createSymbolicLink(link, source);
-    sources.computeIfAbsent(link, first -> new ArrayList<>()).add(source);
+    sources.computeIfAbsent(link, _ -> new ArrayList<>()).add(source);
   }
 
   synchronized void remove(Path link, Path source) throws IOException {
@@ -54,7 +54,7 @@ final class MountPoints {
     if (Files.isSymbolicLink(link)) {
       Files.delete(link);
       if (!remaining.isEmpty()) {
-        Files.createSymbolicLink(link, remaining.get(remaining.size() - 1));
+        Files.createSymbolicLink(link, remaining.getLast());
       }
     }
   }

@@ -48,7 +48,7 @@ final class Netcat {
         ProgramSpec.of(
             ProgramSpec.Kind.COMMAND, List.of("" + bash.get(), "-c", SCRIPT, "nc"), null);
     Map<String, ProgramSpec> all = new HashMap<>(programs);
-    all.replaceAll((image, program) -> {
+    all.replaceAll((_, program) -> {
       Map<String, ProgramSpec> commands = new HashMap<>(program.commands());
       commands.putIfAbsent("nc", nc);
       return program.withCommands(commands);

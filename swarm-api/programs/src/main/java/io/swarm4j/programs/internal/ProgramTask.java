@@ -109,7 +109,7 @@ final class ProgramTask implements TaskExtension {
   private final boolean serves;
   private final Redactor redactor;
   private final LastLines lastLines = new LastLines();
-  private volatile Consumer<Reason> progress = reason -> {};
+  private volatile Consumer<Reason> progress = _ -> {};
   private volatile SlotDisks.@Nullable Disk disk;
   private volatile @Nullable ProgramFiles files;
   private volatile @Nullable TaskPaths paths;
@@ -162,7 +162,8 @@ final class ProgramTask implements TaskExtension {
     }
     hostPaths.add(System.getenv("PATH"));
     Stream.concat(Stream.of(image), image.commands().values().stream())
-        .flatMap(program -> Stream.of(program.words().get(0), JavaCommand.words(program).get(0)))
+        .flatMap(
+            program -> Stream.of(program.words().getFirst(), JavaCommand.words(program).getFirst()))
         .filter(word -> word.startsWith("/") && Files.exists(Path.of(word)))
         .forEach(hostPaths::add);
     this.network = new TaskNetwork(context, invocation.program().externalNames(), host.peers());
@@ -282,7 +283,7 @@ final class ProgramTask implements TaskExtension {
   public boolean isServerOnly() {
     List<String> args = invocation.args();
     return invocation.program().serverOnly()
-        && (listened || args.isEmpty() || args.get(0).startsWith("-"));
+        && (listened || args.isEmpty() || args.getFirst().startsWith("-"));
   }
 
   @Override
@@ -300,7 +301,7 @@ final class ProgramTask implements TaskExtension {
         env.put("PATH", commands.bin() + ":" + searchPath);
       }
       variables.forEach(
-          (name, value) -> env.computeIfAbsent(name, absent -> expand(value, withPort(env))));
+          (name, value) -> env.computeIfAbsent(name, _ -> expand(value, withPort(env))));
     } catch (IOException failure) {
       throw failure("the files of the task cannot be prepared: " + failure);
     }

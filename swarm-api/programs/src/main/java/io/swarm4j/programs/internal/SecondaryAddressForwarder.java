@@ -63,7 +63,7 @@ final class SecondaryAddressForwarder {
       CompletableFuture<Boolean> answered = new CompletableFuture<>();
       sockets.serve(
           () -> answered.complete(false),
-          same -> {
+          _ -> {
             try {
               copy(server, client);
               answered.complete(true);

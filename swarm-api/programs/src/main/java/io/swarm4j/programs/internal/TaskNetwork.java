@@ -45,7 +45,7 @@ final class TaskNetwork {
   private final @Nullable Relays relays;
   private final List<Ip> addresses;
   private final Set<Integer> ports = new TreeSet<>();
-  private Consumer<Integer> listener = port -> {};
+  private Consumer<Integer> listener = _ -> {};
 
   /** For each address that the program has resolved, the name that it looked up. */
   private final Map<Ip, String> names = new ConcurrentHashMap<>();
@@ -101,7 +101,7 @@ final class TaskNetwork {
   }
 
   Ip address() {
-    return addresses.get(0);
+    return addresses.getFirst();
   }
 
   /**

@@ -52,7 +52,7 @@ final class TaskSockets implements AutoCloseable {
   void accept(ServerSocket listener, Use<Socket> use) {
     serve(
         listener,
-        same -> {
+        _ -> {
           while (true) {
             serve(listener.accept(), use);
           }

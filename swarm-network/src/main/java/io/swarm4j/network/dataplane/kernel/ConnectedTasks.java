@@ -52,7 +52,7 @@ final class ConnectedTasks {
   CompletableFuture<Void> await(TaskId task) {
     return expected.isEmpty()
         ? awaitOne(task)
-        : awaitOne(task).thenCompose(done -> awaitOthers(connected.get(task)));
+        : awaitOne(task).thenCompose(_ -> awaitOthers(connected.get(task)));
   }
 
   private CompletableFuture<Void> awaitOthers(@Nullable NetworkNamespace container) {

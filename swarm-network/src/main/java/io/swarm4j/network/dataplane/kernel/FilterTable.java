@@ -72,7 +72,7 @@ record FilterTable(Map<String, List<String>> chains, List<String> strict) {
     List<String> strict = new ArrayList<>();
     for (String line : listing.lines().filter(each -> each.matches("-[PNA] \\S.*")).toList()) {
       String[] words = line.strip().split(" ", 3);
-      List<String> rules = chains.computeIfAbsent(words[1], name -> new ArrayList<>());
+      List<String> rules = chains.computeIfAbsent(words[1], _ -> new ArrayList<>());
       String rest = words.length > 2 ? words[2] : "";
       if (words[0].equals("-A")) {
         rules.add(rest);

@@ -204,7 +204,7 @@ final class HostDevices {
     for (String[] words : host.lines("ip", "-o", "-4", "addr", "show")) {
       String address = after(words, "inet", "").replaceAll("/.*", "");
       if (words.length > 1 && !isOurs(words[1]) && !address.isEmpty()) {
-        found.computeIfAbsent(words[1], name -> new ArrayList<>()).add(Ip.parse(address));
+        found.computeIfAbsent(words[1], _ -> new ArrayList<>()).add(Ip.parse(address));
       }
     }
     return found;

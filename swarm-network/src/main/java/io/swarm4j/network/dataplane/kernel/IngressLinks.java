@@ -151,7 +151,7 @@ final class IngressLinks {
     Differences.add(place, "up", isUpWithAddress(task, address) ? "up" : "", found);
     Differences.add(
         place + ", caller ",
-        isolation.callers().stream().collect(Collectors.toMap(Ip::toString, caller -> "")),
+        isolation.callers().stream().collect(Collectors.toMap(Ip::toString, _ -> "")),
         NftListing.read(task.table("inet", NAME)).getOrDefault("callers", Map.of()),
         found);
   }

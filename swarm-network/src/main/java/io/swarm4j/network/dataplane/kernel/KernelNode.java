@@ -249,7 +249,7 @@ public final class KernelNode {
     }
     plane
         .apply(config)
-        .whenComplete((revision, failure) -> loop.execute(() -> finish(config, asOf, failure)));
+        .whenComplete((_, failure) -> loop.execute(() -> finish(config, asOf, failure)));
   }
 
   private void listenFirst(
@@ -261,7 +261,7 @@ public final class KernelNode {
         .forEach((id, overlay) -> addresses.put(id, overlay.address()));
     listen
         .apply(addresses)
-        .whenComplete((done, failure) ->
+        .whenComplete((_, _) ->
             loop.execute(() -> {
               awaitsNameServer = false;
               apply();
@@ -494,7 +494,7 @@ public final class KernelNode {
     Overlay overlay =
         known == null || known.attachments().isEmpty()
             ? null
-            : overlay(known.attachments().get(0).network(), overlays);
+            : overlay(known.attachments().getFirst().network(), overlays);
     if (overlay == null || !plane.isSeparateFromHost(namespace)) {
       return false;
     }
@@ -596,7 +596,7 @@ public final class KernelNode {
       return applyLocalChange();
     }
     CompletionStage<Void> vacated = plane.vacate(namespace);
-    return applyLocalChange().thenCompose(done -> vacated);
+    return applyLocalChange().thenCompose(_ -> vacated);
   }
 
   private CompletionStage<Void> applyLocalChange() {
@@ -617,7 +617,7 @@ public final class KernelNode {
     CompletableFuture<Void> reached = new CompletableFuture<>();
     loop.execute(() -> inForce(view.revision()).thenRun(() -> reached.complete(null)));
     return reached
-        .thenCompose(done -> plane.diagnose(repair))
+        .thenCompose(_ -> plane.diagnose(repair))
         .thenApply(found -> {
           if (repair && !found.isEmpty()) {
             refresh();
@@ -640,7 +640,7 @@ public final class KernelNode {
   public CompletionStage<Void> restoreBridges() {
     return plane
         .restoreBridges()
-        .exceptionally(failure -> {
+        .exceptionally(_ -> {
           loop.execute(this::applyLocalChange);
           return null;
         });
@@ -661,7 +661,7 @@ public final class KernelNode {
               },
               loop)
           .thenCompose(done -> done)
-          .thenApplyAsync(done -> tasksAskingThisNode(), loop);
+          .thenApplyAsync(_ -> tasksAskingThisNode(), loop);
     }
 
     @Override

@@ -174,7 +174,7 @@ final class KernelPlanner {
    * connected to the task's network. Pass null as {@code container} to remove the record.
    */
   void know(TaskId task, @Nullable ConnectedContainer container) {
-    connectedContainers.compute(task, (id, before) -> container);
+    connectedContainers.compute(task, (_, _) -> container);
   }
 
   /**
@@ -205,7 +205,7 @@ final class KernelPlanner {
     namespaces.forEach((id, namespace) -> {
       Task task = state.task(id);
       if (task != null) {
-        containers.computeIfAbsent(namespace, first -> new ArrayList<>(1)).add(task);
+        containers.computeIfAbsent(namespace, _ -> new ArrayList<>(1)).add(task);
       }
     });
     List<LocalTask> local = new ArrayList<>();
@@ -253,11 +253,11 @@ final class KernelPlanner {
     // Another node would not know the further tasks or the own resolver of a standalone container.
     if (handover != null && detour == null && tasks.size() == 1) {
       List<Network> overlaid =
-          reached(state, tasks.get(0)).stream()
+          reached(state, tasks.getFirst()).stream()
               .flatMap(network -> Stream.ofNullable(state.network(network)))
               .filter(network -> !network.onLan())
               .toList();
-      detour = handover.detour(state, tasks.get(0), overlaid);
+      detour = handover.detour(state, tasks.getFirst(), overlaid);
     }
     return new LocalTask(id.toString(), namespace, shares.virtual(reached), gateway, detour);
   }
@@ -329,7 +329,7 @@ final class KernelPlanner {
     boolean onIngress =
         ingress != null
             && task.attachments().stream().anyMatch(each -> each.network().equals(ingress.id()));
-    return onIngress ? ingress : state.network(task.attachments().get(0).network());
+    return onIngress ? ingress : state.network(task.attachments().getFirst().network());
   }
 
   private @Nullable Ip gateway(State state, Task task) {

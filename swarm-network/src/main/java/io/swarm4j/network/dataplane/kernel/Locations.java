@@ -115,7 +115,7 @@ final class Locations {
   private void put(@Nullable StoreObject object) {
     for (Entry entry : entries(object)) {
       byNetwork
-          .computeIfAbsent(entry.network(), id -> new TreeMap<>())
+          .computeIfAbsent(entry.network(), _ -> new TreeMap<>())
           .put(entry.address(), entry.place());
     }
   }

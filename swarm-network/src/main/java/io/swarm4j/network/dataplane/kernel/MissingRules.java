@@ -34,7 +34,7 @@ final class MissingRules {
       if (command.startsWith("add rule ") || command.startsWith("add element ")) {
         String[] words = command.split(" ", 6);
         MissingRules table =
-            tables.computeIfAbsent(words[2] + " " + words[3], name -> new MissingRules());
+            tables.computeIfAbsent(words[2] + " " + words[3], _ -> new MissingRules());
         if (words[1].equals("rule")) {
           table.rules.merge(words[4], 1, Integer::sum);
         } else if (!words[5].contains(" : ")) {

@@ -408,7 +408,7 @@ record NatTable(
     }
 
     void put(String map, String key, String value) {
-      byMap.computeIfAbsent(map, name -> new TreeMap<>()).put(key, value);
+      byMap.computeIfAbsent(map, _ -> new TreeMap<>()).put(key, value);
     }
 
     void addCalled(Target target) {

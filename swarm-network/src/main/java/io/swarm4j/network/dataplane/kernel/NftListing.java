@@ -64,7 +64,7 @@ final class NftListing {
         int colon = text.indexOf(" : ");
         String key = colon < 0 ? text : text.substring(0, colon);
         String value = colon < 0 ? "" : text.substring(colon + 3);
-        found.computeIfAbsent(set, name -> new TreeMap<>()).put(key, value);
+        found.computeIfAbsent(set, _ -> new TreeMap<>()).put(key, value);
       }
     }
   }

@@ -150,7 +150,7 @@ record ServiceContribution(
               && !service.scope().isEmpty()
               && state.in(service.scope()).network(network) == null;
       virtual
-          .computeIfAbsent(routed ? ROUTED : network, id -> new ArrayList<>())
+          .computeIfAbsent(routed ? ROUTED : network, _ -> new ArrayList<>())
           .add(
               new VirtualService(
                   address, serving.stream().map(Backend::address).toList(), weights(serving)));

@@ -153,7 +153,7 @@ final class ServiceContributions {
       for (ServiceContribution share : shares.values()) {
         share
             .virtual()
-            .forEach((id, own) -> all.computeIfAbsent(id, none -> new ArrayList<>()).addAll(own));
+            .forEach((id, own) -> all.computeIfAbsent(id, _ -> new ArrayList<>()).addAll(own));
       }
       byNetwork = all;
     }

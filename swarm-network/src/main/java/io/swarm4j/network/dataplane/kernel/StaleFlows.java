@@ -132,7 +132,7 @@ final class StaleFlows {
   static List<String> changesInHost(NatTable before, NatTable after) {
     Set<String> old = udpPorts(before);
     Set<String> next = udpPorts(after);
-    List<String> commands = changes(Family.V4, old, next, pair -> true);
+    List<String> commands = changes(Family.V4, old, next, _ -> true);
     Set<String> opened = frontends(next);
     opened.removeAll(frontends(old));
     // Deletes the newly served UDP ports from the nft set before adding them, so that a port that

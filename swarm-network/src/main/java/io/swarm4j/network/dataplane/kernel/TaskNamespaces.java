@@ -179,15 +179,15 @@ final class TaskNamespaces {
       } else if (known.services() != task.services()) {
         List<String> changes =
             worked
-                .computeIfAbsent(known.services(), from -> new IdentityHashMap<>())
-                .computeIfAbsent(task.services(), to -> changes(known, task));
+                .computeIfAbsent(known.services(), _ -> new IdentityHashMap<>())
+                .computeIfAbsent(task.services(), _ -> changes(known, task));
         if (!changes.isEmpty()) {
           idleRounds.remove(task.id());
           unlessGone(
               task.namespace(),
               () ->
                   sessions
-                      .computeIfAbsent(task.id(), id -> host.commands().nft(task.namespace()))
+                      .computeIfAbsent(task.id(), _ -> host.commands().nft(task.namespace()))
                       .apply(changes));
         }
       }

@@ -61,7 +61,7 @@ public final class AppendRequests {
       }
     }
     // The log has all entries. Ratis would forget the voters that follow them in the log.
-    TermIndex last = TermIndex.valueOf(entries.get(entries.size() - 1));
+    TermIndex last = TermIndex.valueOf(entries.getLast());
     return member.getRaftConf().getLogEntryIndex() > last.getIndex()
         ? request.toBuilder().clearEntries().setPreviousLog(last.toProto()).build()
         : request;

@@ -79,10 +79,10 @@ public final class DuplicateAppendFilter implements ServerInterceptor {
       AppendEntriesRequestProto request, Map<Long, Long> repeated) {
     List<LogEntryProto> entries = request.getEntriesList();
     long last = committed.getAsLong();
-    if (entries.isEmpty() || entries.get(0).getIndex() > last) {
+    if (entries.isEmpty() || entries.getFirst().getIndex() > last) {
       return request;
     }
-    long known = last - entries.get(0).getIndex() + 1;
+    long known = last - entries.getFirst().getIndex() + 1;
     if (known >= entries.size()) {
       repeated.put(request.getServerRequest().getCallId(), last);
       return request.toBuilder().clearEntries().clearPreviousLog().build();

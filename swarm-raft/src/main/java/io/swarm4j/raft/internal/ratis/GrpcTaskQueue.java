@@ -28,7 +28,7 @@ final class GrpcTaskQueue implements AutoCloseable {
     this.pool = pool;
     formerFactory = pool.getThreadFactory();
     formerHandler = pool.getRejectedExecutionHandler();
-    pool.setRejectedExecutionHandler((task, rejecting) -> enqueue(task));
+    pool.setRejectedExecutionHandler((task, _) -> enqueue(task));
     pool.setThreadFactory(work -> Thread.holdsLock(this) ? formerFactory.newThread(work) : null);
   }
 

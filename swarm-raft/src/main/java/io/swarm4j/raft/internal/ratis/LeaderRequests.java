@@ -289,7 +289,7 @@ public final class LeaderRequests {
             .getRaftStorage()
             .getStorageDir()
             .getCurrentDir()
-            .list((folder, name) -> name.startsWith("log_"));
+            .list((_, name) -> name.startsWith("log_"));
     return names == null || names.length == 0;
   }
 

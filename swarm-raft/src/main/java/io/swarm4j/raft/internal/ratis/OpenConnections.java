@@ -120,7 +120,7 @@ public final class OpenConnections implements AutoCloseable {
   private void touch(String member) {
     wires
         .touch(member)
-        .whenComplete((answer, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure != null) {
             loop.execute(() -> drop(member, failure));
           }

@@ -102,7 +102,7 @@ public final class QuorumCheck {
     private Round() {}
 
     private CompletableFuture<Long> termOf(RaftPeerId member) {
-      return terms.computeIfAbsent(member, id -> new CompletableFuture<>());
+      return terms.computeIfAbsent(member, _ -> new CompletableFuture<>());
     }
 
     private void askFirst(RaftPeerId member) {
@@ -201,7 +201,7 @@ public final class QuorumCheck {
         Duration delay =
             askedByAppender.isEmpty() ? DELAY_BEFORE_ASKING_ALL : DELAY_BEFORE_PRE_VOTES;
         Timer slow = timers.schedule(delay, askAll);
-        Callbacks.whenComplete(result, (confirmed, failure) -> slow.cancel());
+        Callbacks.whenComplete(result, (_, _) -> slow.cancel());
       }
       return result;
     }

@@ -111,7 +111,7 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
       return folderOfHomeVariable().flatMap(this::currentContext).orElseThrow(() -> none);
     }
     return folderOfHomeVariable()
-        .filter(folder -> Transports.isLocal(socket) && !listens(socket))
+        .filter(_ -> Transports.isLocal(socket) && !listens(socket))
         .flatMap(this::currentContext)
         .orElse(socket);
   }

@@ -52,7 +52,7 @@ public final class EngineSilence {
           engine.ping();
           return restartTimer().isDone();
         }),
-        (done, failure) -> {
+        (_, failure) -> {
           if (failure != null) {
             loop.schedule(PAUSE, this::ping);
           }

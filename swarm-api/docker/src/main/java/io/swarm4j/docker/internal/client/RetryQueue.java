@@ -134,7 +134,7 @@ public final class RetryQueue {
     if (old.isEmpty()) {
       return "";
     }
-    Call<?> oldest = old.get(0);
+    Call<?> oldest = old.getFirst();
     String others = old.size() == 1 ? "" : " (and " + (old.size() - 1) + " more)";
     return "the node has been waiting for the container engine to complete "
         + oldest.what

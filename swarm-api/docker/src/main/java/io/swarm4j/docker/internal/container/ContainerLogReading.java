@@ -244,7 +244,7 @@ public final class ContainerLogReading implements AutoCloseable {
     } else if (cause == null || EngineFailures.isTransientServerError(cause)) {
       source
           .runs()
-          .whenComplete((runs, failure) -> {
+          .whenComplete((runs, _) -> {
             if (Boolean.TRUE.equals(runs)) {
               resumeLater();
             } else {

@@ -112,7 +112,7 @@ public record ContainerPlan(
       command.withHealthcheck(health);
     }
     if (!networks.endpoints().isEmpty()) {
-      NetworkEndpoint first = networks.endpoints().get(0);
+      NetworkEndpoint first = networks.endpoints().getFirst();
       if (first.linkAddress() != null) {
         // Older engines read the MAC address from this field instead of the endpoint.
         command.withMacAddress(first.linkAddress());

@@ -95,7 +95,7 @@ public final class ContainerTools implements AutoCloseable {
   public Interaction exec(String container, ExecSpec command, ExecStreams streams) {
     Interaction started = EngineCommand.start(engine, work, container, command, streams);
     commands.add(started);
-    Callbacks.whenComplete(started.exit(), (code, failure) -> commands.remove(started));
+    Callbacks.whenComplete(started.exit(), (_, _) -> commands.remove(started));
     return started;
   }
 

@@ -68,7 +68,7 @@ public final class EngineAttachment implements Interaction {
           }
           return null;
         });
-    this.exit = output.thenCompose(done -> end).thenApply(Exit::code);
+    this.exit = output.thenCompose(_ -> end).thenApply(Exit::code);
   }
 
   private static boolean endsSoon(CompletionStage<Exit> end)

@@ -79,8 +79,8 @@ public abstract class EngineTask extends SteppedContainer implements EngineConta
     this.name = name;
     this.transfers = new ContainerFiles(tools.engine());
     this.pause = new ContainerPause(tools.engine(), this::notePause);
-    Callbacks.whenComplete(exit(), (exit, failure) -> transfers.refuse(null));
-    Callbacks.whenComplete(exit(), (exit, failure) -> hasLog.complete(false));
+    Callbacks.whenComplete(exit(), (_, _) -> transfers.refuse(null));
+    Callbacks.whenComplete(exit(), (_, _) -> hasLog.complete(false));
   }
 
   /** Returns the container's id on the engine. The container must have been created. */
@@ -310,7 +310,7 @@ public abstract class EngineTask extends SteppedContainer implements EngineConta
   private void resumeUntilDone(CompletableFuture<@Nullable Void> resumed) {
     Callbacks.whenComplete(
         whileRunning(this::applyPause),
-        (done, failure) -> {
+        (_, failure) -> {
           if (failure == null || !isRunning() || tools.isClosed()) {
             resumed.complete(null);
           } else {

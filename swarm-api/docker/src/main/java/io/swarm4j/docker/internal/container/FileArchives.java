@@ -30,7 +30,7 @@ public final class FileArchives {
     Map<String, Map<String, TaskFile>> byFolder = new LinkedHashMap<>();
     files.forEach((name, file) -> {
       String path = (folder + "/" + name).replaceAll("/+", "/");
-      byFolder.computeIfAbsent(parent(path), first -> new LinkedHashMap<>()).put(path, file);
+      byFolder.computeIfAbsent(parent(path), _ -> new LinkedHashMap<>()).put(path, file);
     });
     byFolder.forEach((parent, siblings) -> unpack(engine, siblings, container, parent));
   }

@@ -163,7 +163,7 @@ public final class HostNames {
       }
       watched.put(id, added);
     });
-    Callbacks.whenComplete(end, (exit, failure) -> loop.execute(() -> watched.remove(id)));
+    Callbacks.whenComplete(end, (_, _) -> loop.execute(() -> watched.remove(id)));
   }
 
   private static void compare(Watched container, Watched other) {

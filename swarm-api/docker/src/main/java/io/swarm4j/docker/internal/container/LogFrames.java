@@ -62,11 +62,9 @@ abstract class LogFrames extends EngineStream<Frame> {
     synchronized (unfinished) {
       LogPieces pieces =
           unfinished.computeIfAbsent(
-              stream, key -> new LogPieces((at, bytes) -> line(new Line(at, stream, bytes))));
+              stream, _ -> new LogPieces((at, bytes) -> line(new Line(at, stream, bytes))));
       if (podman) {
-        ofPodman
-            .computeIfAbsent(stream, key -> new PodmanLines(pieces::add))
-            .add(frame.getPayload());
+        ofPodman.computeIfAbsent(stream, _ -> new PodmanLines(pieces::add)).add(frame.getPayload());
       } else {
         pieces.add(frame.getPayload());
       }

@@ -73,7 +73,7 @@ final class DirectRoute implements AutoCloseable {
   }
 
   private static int lastEphemeralPort() throws IOException {
-    return Integer.parseInt(Files.readAllLines(EPHEMERAL_RANGE).get(0).split("\\s+", -1)[1]);
+    return Integer.parseInt(Files.readAllLines(EPHEMERAL_RANGE).getFirst().split("\\s+", -1)[1]);
   }
 
   boolean exists() {

@@ -140,8 +140,7 @@ public final class ForwardedPorts implements AutoCloseable {
           int flow =
               flows.computeIfAbsent(
                   client,
-                  first ->
-                      helper.openFlow(targets.apply(port), reply -> reply(socket, reply, client)));
+                  _ -> helper.openFlow(targets.apply(port), reply -> reply(socket, reply, client)));
           helper.sendDatagram(flow, datagram.flip());
           if (flows.size() > MAX_FLOWS) {
             Iterator<Integer> leastRecent = flows.values().iterator();

@@ -77,7 +77,7 @@ public final class HelperContainer
   private volatile Set<Ip> gateways = Set.of();
   private volatile Set<Ip> outside = Set.of();
   private final DirectRoute direct = new DirectRoute();
-  private volatile Consumer<byte[]> packets = packet -> {};
+  private volatile Consumer<byte[]> packets = _ -> {};
 
   /** Decides where the connections go that the helper accepts on a port. */
   public interface Acceptor {
@@ -242,7 +242,7 @@ public final class HelperContainer
           request.completeExceptionally(new IOException(frame.text()));
         }
       }
-      default -> receivers.getOrDefault(frame.channel(), late -> {}).accept(frame);
+      default -> receivers.getOrDefault(frame.channel(), _ -> {}).accept(frame);
     }
   }
 

@@ -109,7 +109,7 @@ public final class KafkaAddresses {
   /** Examines data from the client. Must be called by one thread. */
   void sent(ByteBuffer data) {
     if (!replacements.isEmpty() && (isKafka || !hasBegun)) {
-      requests.split(data, this::requested, (at, count, complete) -> {});
+      requests.split(data, this::requested, (_, _, _) -> {});
     }
   }
 

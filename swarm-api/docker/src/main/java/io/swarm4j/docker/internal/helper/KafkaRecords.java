@@ -118,7 +118,7 @@ final class KafkaRecords {
   }
 
   private void expand(long times, List<Field> element) {
-    if (element.size() == 1 && element.get(0) instanceof Fixed fixed) {
+    if (element.size() == 1 && element.getFirst() instanceof Fixed fixed) {
       ahead.push(new Fixed(times * fixed.bytes()));
     } else if (!element.isEmpty()) {
       ahead.push(new Repeated(times - 1, element));

@@ -36,7 +36,7 @@ public final class PortBridge {
       NamespaceAccess namespace, BlockingWork work, Map<Integer, Integer> advertised) {
     this.namespace = namespace;
     this.ports = new ForwardedPorts(namespace, work, this::target, advertised);
-    Callbacks.thenAccept(namespace.ended(), why -> ports.close());
+    Callbacks.thenAccept(namespace.ended(), _ -> ports.close());
   }
 
   /**

@@ -134,8 +134,7 @@ public final class EngineImages {
   public void pull(
       String image, String platform, @Nullable Payload login, Consumer<Reason> progress)
       throws InterruptedException {
-    new Download(image, platform, progress, cancel -> {}, false)
-        .run(loginsForPull(image, login, true));
+    new Download(image, platform, progress, _ -> {}, false).run(loginsForPull(image, login, true));
   }
 
   /**
@@ -158,7 +157,7 @@ public final class EngineImages {
     String image = service.task().container().image();
     pulled.preparing().readLock().lockInterruptibly();
     try {
-      pullAndRecord(service, scope, image, sought(image), progress, cancel -> {}, false);
+      pullAndRecord(service, scope, image, sought(image), progress, _ -> {}, false);
       if (scope != null) {
         sought(image)
             .ifPresent(found -> pulled.used(new ImageUse(scope, image), id(found), time.now()));
@@ -426,7 +425,7 @@ public final class EngineImages {
     Map<String, String> headers =
         tried.isEmpty()
             ? Map.of()
-            : Map.of("X-Registry-Auth", RegistryLogins.encoded(tried.get(0)));
+            : Map.of("X-Registry-Auth", RegistryLogins.encoded(tried.getFirst()));
     EngineConnection.Answer answer = engine.get("/distribution/" + image + "/json", headers);
     return answer.status() == 200
         ? ""
@@ -524,7 +523,7 @@ public final class EngineImages {
               image);
         }
       }
-      return request(tried.isEmpty() ? null : tried.get(tried.size() - 1));
+      return request(tried.isEmpty() ? null : tried.getLast());
     }
 
     private void noteProgress(PullProgress pull) {

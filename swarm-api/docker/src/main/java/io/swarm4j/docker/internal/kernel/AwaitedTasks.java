@@ -139,7 +139,7 @@ final class AwaitedTasks {
     for (Attachment to : task.attachments()) {
       for (Attachment from : own.attachments()) {
         if (from.network().equals(to.network()) && from.address().isV4() && to.address().isV4()) {
-          targets.computeIfAbsent(task.id(), id -> new Target()).probe =
+          targets.computeIfAbsent(task.id(), _ -> new Target()).probe =
               prober.send(from.address(), to.address());
           return true;
         }

@@ -35,7 +35,7 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
   private volatile Ip wanted;
   private volatile Ip advertised;
   private volatile Ip local;
-  private volatile Consumer<ByteBuffer> receiver = datagram -> {};
+  private volatile Consumer<ByteBuffer> receiver = _ -> {};
   private @Nullable DatagramSocket in;
   private @Nullable DatagramChannel out;
   private volatile Runnable moved = () -> {};

@@ -88,8 +88,8 @@ final class HostCheckTimer {
     // are, the check covers all earlier changes, and every later change causes a notification.
     boolean told = listening.getAsBoolean();
     Callbacks.whenComplete(
-        CompletableFuture.completedFuture(null).thenCompose(now -> check.get()),
-        (found, failure) -> loop.execute(() -> end(told && failure == null)));
+        CompletableFuture.completedFuture(null).thenCompose(_ -> check.get()),
+        (_, failure) -> loop.execute(() -> end(told && failure == null)));
   }
 
   private void end(boolean upToDate) {

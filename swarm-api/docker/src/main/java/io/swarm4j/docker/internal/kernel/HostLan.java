@@ -175,7 +175,7 @@ final class HostLan {
     }
     JsonNode network =
         successful(
-            engine.get("/networks/" + Macvlan.engineNetwork(networks.get(0).id()), Map.of()));
+            engine.get("/networks/" + Macvlan.engineNetwork(networks.getFirst().id()), Map.of()));
     for (JsonNode pool : network.at("/IPAM/Config")) {
       Subnet subnet = Subnet.parse(pool.path("Subnet").asText());
       String gateway = pool.path("Gateway").asText("");

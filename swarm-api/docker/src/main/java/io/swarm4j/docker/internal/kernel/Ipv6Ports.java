@@ -155,7 +155,7 @@ final class Ipv6Ports implements AutoCloseable {
                 .filter(port -> !isHeldByOther(port))
                 .map(port -> frontend(port, addresses))
                 // While a port passes from one service to another, it can be wanted in both modes.
-                .collect(Collectors.toMap(Frontend::id, each -> each, (first, second) -> first))
+                .collect(Collectors.toMap(Frontend::id, each -> each, (first, _) -> first))
                 .values()
                 .stream()
                 .toList();

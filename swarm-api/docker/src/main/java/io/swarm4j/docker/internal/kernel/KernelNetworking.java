@@ -119,7 +119,7 @@ public final class KernelNetworking implements ContainerNetworking {
               + " service to such a network");
     }
     return new Attachments(
-        endpoints.get(0).network(),
+        endpoints.getFirst().network(),
         endpoints,
         nameservers.stream().limit(1).toList(),
         Map.of(),
@@ -160,7 +160,7 @@ public final class KernelNetworking implements ContainerNetworking {
 
   private synchronized NetworkEndpoint joinLan(Task task, Network network) {
     String name = Macvlan.engineNetwork(network.id());
-    used.computeIfAbsent(task.id(), id -> new TreeSet<>()).add(name);
+    used.computeIfAbsent(task.id(), _ -> new TreeSet<>()).add(name);
     removeUnused();
     try {
       lan.provide(network);
@@ -234,7 +234,7 @@ public final class KernelNetworking implements ContainerNetworking {
   }
 
   private synchronized void provide(TaskId task, String name, Overlay overlay, int mtu) {
-    used.computeIfAbsent(task, id -> new TreeSet<>()).add(name);
+    used.computeIfAbsent(task, _ -> new TreeSet<>()).add(name);
     removeUnused(); // Removes unused networks first, because one may still occupy this subnet.
     try {
       if (networks.provide(name, overlay, mtu)) {
@@ -305,8 +305,7 @@ public final class KernelNetworking implements ContainerNetworking {
     synchronized (survey) {
       try {
         host.engineNetworks(
-            networks.foreignSubnets(any -> true),
-            networks.foreignSubnets("bridge"::equals).keySet());
+            networks.foreignSubnets(_ -> true), networks.foreignSubnets("bridge"::equals).keySet());
         lan.readConfigs();
       } catch (RuntimeException unknown) {
         LOG.debug(

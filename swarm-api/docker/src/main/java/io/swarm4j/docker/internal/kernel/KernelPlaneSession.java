@@ -192,7 +192,7 @@ public final class KernelPlaneSession {
    */
   public void leave() {
     unfollow(); // Stop following changes first, so that the removed configuration is not restored.
-    plane.remove().exceptionally(failure -> null).toCompletableFuture().join();
+    plane.remove().exceptionally(_ -> null).toCompletableFuture().join();
     plane.close();
   }
 
@@ -435,7 +435,7 @@ public final class KernelPlaneSession {
         .thenCompose(overlayMtu ->
             probes()
                 .checkPacketSize(overlayMtu + VXLAN_OVERHEAD + Underlay.extraHeader(path.local())))
-        .exceptionally(noInterface -> List.of());
+        .exceptionally(_ -> List.of());
   }
 
   public List<PortProblem> portProblems() {

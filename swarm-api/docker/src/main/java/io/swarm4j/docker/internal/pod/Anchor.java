@@ -160,7 +160,7 @@ final class Anchor {
   private synchronized void follow(HelperContainer connected) {
     contact = connected;
     hasReportedLoss = false;
-    Callbacks.thenAccept(connected.ended(), why -> reconnectAfter(Duration.ZERO));
+    Callbacks.thenAccept(connected.ended(), _ -> reconnectAfter(Duration.ZERO));
   }
 
   private synchronized void reconnectAfter(Duration pause) {
@@ -205,7 +205,7 @@ final class Anchor {
 
   /** Waits for a start or reconnection in progress, and prevents further ones. */
   void stopReconnecting() {
-    started.exceptionally(failed -> false).join();
+    started.exceptionally(_ -> false).join();
     synchronized (this) {
       closed = true;
     }

@@ -49,7 +49,7 @@ final class PodLosses implements Losses {
     synchronized (this) {
       helpers.put(helper, new Watched(user, tasks));
     }
-    Callbacks.thenAccept(helper.ended(), why -> collect());
+    Callbacks.thenAccept(helper.ended(), _ -> collect());
   }
 
   /**

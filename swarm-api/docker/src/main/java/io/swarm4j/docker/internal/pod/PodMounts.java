@@ -181,7 +181,7 @@ final class PodMounts {
 
   private void copy(Map<String, TaskFile> files, String container, String folder) {
     Map<String, TaskFile> withModes = new LinkedHashMap<>(files);
-    withModes.replaceAll((path, file) -> executableIfScript(file));
+    withModes.replaceAll((_, file) -> executableIfScript(file));
     FileArchives.copy(engine, withModes, container, folder);
   }
 

@@ -32,7 +32,7 @@ final class PodPorts implements AutoCloseable {
   private final ContainerTools tools;
   private final Backoff pauses = Backoff.doubling(Duration.ofMillis(100), Duration.ofSeconds(1));
   private final Set<Integer> streamPorts = new TreeSet<>();
-  private Consumer<Integer> listener = port -> {};
+  private Consumer<Integer> listener = _ -> {};
   private @Nullable CompletableFuture<Set<Integer>> scan;
   private boolean closed;
 

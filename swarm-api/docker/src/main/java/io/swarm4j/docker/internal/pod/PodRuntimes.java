@@ -190,7 +190,7 @@ public final class PodRuntimes implements ContainerRuntimes {
           engines.get(),
           PullPolicy.MISSING,
           RegistryCredentials.STORED,
-          described -> new PulledImages(null));
+          _ -> new PulledImages(null));
     } catch (UnavailableException absent) {
       if (services.isEmpty()) {
         throw absent;
@@ -228,7 +228,7 @@ public final class PodRuntimes implements ContainerRuntimes {
               own.pods().retireAbandoned(own.views().get());
               return true;
             }),
-        (done, failure) -> {
+        (_, failure) -> {
           if (failure != null && !own.pods().isClosing()) {
             LOG.warn("containers may be unable to reach the programs of the swarm", failure);
             own.tools().loop().schedule(RETRY_INTERVAL, () -> follow(-1));
@@ -338,7 +338,7 @@ public final class PodRuntimes implements ContainerRuntimes {
     Thread thread = connecting;
     if (thread != null && !connected.isDone()) {
       thread.interrupt();
-      connected.handle((engine, failure) -> true).join();
+      connected.handle((_, _) -> true).join();
     }
     prepareToClose();
     resources.close();

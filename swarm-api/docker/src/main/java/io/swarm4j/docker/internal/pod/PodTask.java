@@ -124,7 +124,7 @@ final class PodTask extends EngineTask {
     image =
         context.scope() == null
             ? parts.images().of(context.service())
-            : tools.images().ensure(context, progress -> {}, cancel -> {});
+            : tools.images().ensure(context, _ -> {}, _ -> {});
     if (parts.pods().isFirstOfSlot(context)
         && spec().effectiveEngine().sharedServices().isEmpty()) {
       claim();
@@ -140,7 +140,7 @@ final class PodTask extends EngineTask {
         throw EngineFailures.startFailed(failure);
       }
       pod = claimed;
-      Callbacks.whenComplete(exit(), (exit, failure) -> afterExit());
+      Callbacks.whenComplete(exit(), (_, _) -> afterExit());
     }
     return claimed;
   }
@@ -229,8 +229,7 @@ final class PodTask extends EngineTask {
     if (loses) {
       parts.erasure().expect(task());
       // A task that has exited just now must not keep the others waiting.
-      Callbacks.whenComplete(
-          exit(), (exit, failure) -> inBackground(() -> parts.erasure().spare(task())));
+      Callbacks.whenComplete(exit(), (_, _) -> inBackground(() -> parts.erasure().spare(task())));
     } else {
       parts.erasure().spare(task());
     }
@@ -265,7 +264,7 @@ final class PodTask extends EngineTask {
       parts
           .erasure()
           .arrive(task(), own.mounts().erasable())
-          .handle((done, failure) ->
+          .handle((_, failure) ->
               failure == null ? erased.complete(null) : erased.completeExceptionally(failure))
           .join();
     }
@@ -319,7 +318,7 @@ final class PodTask extends EngineTask {
               step.run();
               return true;
             }),
-        (done, failure) -> {
+        (_, failure) -> {
           if (failure != null) {
             LOG.debug("a call to the engine for task={} has failed", context.name(), failure);
           }
@@ -363,7 +362,7 @@ final class PodTask extends EngineTask {
           return null;
         });
     // The loss of a disk is in force, or fails, when the volumes have been erased.
-    return erasesDisk && name.equals("KILL") ? sent.thenCompose(done -> erased) : sent;
+    return erasesDisk && name.equals("KILL") ? sent.thenCompose(_ -> erased) : sent;
   }
 
   @Override

@@ -87,7 +87,7 @@ final class Pods {
 
   private Slot slotOf(TaskContext task) {
     return slots.computeIfAbsent(
-        new SlotId(task.task().serviceId(), task.task().slot()), first -> new Slot());
+        new SlotId(task.task().serviceId(), task.task().slot()), _ -> new Slot());
   }
 
   /** Checks whether a task can get its pod before its start without disturbing another task. */

@@ -66,7 +66,7 @@ final class ProgramFronts implements AutoCloseable {
   /** Checks whether no node has registered the image of a service as a program or as Java code. */
   static boolean isContainer(ServiceSpec service, View view) {
     String image = ImageSupport.normalized(service.task().container().image());
-    return ImageSupport.best(view.nodes(), node -> true, image) != ImageSupport.REGISTERED;
+    return ImageSupport.best(view.nodes(), _ -> true, image) != ImageSupport.REGISTERED;
   }
 
   /** Checks whether the helper of a front has exited. This method does not block. */

@@ -119,7 +119,7 @@ final class SessionImages {
    */
   InspectImageResponse of(ServiceSpec service) throws InterruptedException {
     Wanted wanted = wanted(service);
-    Obtained obtained = images.computeIfAbsent(wanted, first -> new Obtained());
+    Obtained obtained = images.computeIfAbsent(wanted, _ -> new Obtained());
     synchronized (obtained) {
       if (obtained.image == null) {
         obtained.image = obtain(wanted, service.registryLogin());

@@ -106,7 +106,7 @@ public final class Adoption {
   }
 
   private void adoptStandaloneContainer(TaskId task, @Nullable String addedTo) {
-    guests.computeIfAbsent(task, first -> managed.guest(task, addedTo)).poll();
+    guests.computeIfAbsent(task, _ -> managed.guest(task, addedTo)).poll();
   }
 
   /**
@@ -120,8 +120,8 @@ public final class Adoption {
             .map(CompletionStage::toCompletableFuture)
             .toArray(CompletableFuture[]::new);
     return CompletableFuture.allOf(all)
-        .thenCompose(tried -> tools.work().call(this::cleanUp))
-        .thenApply(clean ->
+        .thenCompose(_ -> tools.work().call(this::cleanUp))
+        .thenApply(_ ->
             Stream.<io.swarm4j.agent.Container>concat(
                     adopted.values().stream(), guests.values().stream())
                 .toList());

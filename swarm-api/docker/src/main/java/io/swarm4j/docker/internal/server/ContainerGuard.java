@@ -45,7 +45,7 @@ final class ContainerGuard {
   private final AtomicBoolean startedAgain = new AtomicBoolean();
   private @Nullable ContainerNote note;
   private boolean paused;
-  private Consumer<Boolean> pauses = now -> {};
+  private Consumer<Boolean> pauses = _ -> {};
 
   ContainerGuard(
       TaskId task,

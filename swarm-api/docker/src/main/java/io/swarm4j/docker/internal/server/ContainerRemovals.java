@@ -93,7 +93,7 @@ public final class ContainerRemovals {
       Callbacks.whenComplete(
           calls.getRetryingAllErrors(
               "the removal of container " + name, () -> engine.apply(id), this::recordRefusal),
-          (done, failure) -> {
+          (_, failure) -> {
             pendingRemovals.remove(id);
             if (failure == null) {
               gone.complete(null);

@@ -113,7 +113,7 @@ final class DockerContainer extends EngineTask
   private final AtomicBoolean awaitsHealth = new AtomicBoolean();
   private volatile @Nullable String id;
   private volatile @Nullable AutoCloseable pull;
-  private volatile Consumer<Reason> progress = reason -> {};
+  private volatile Consumer<Reason> progress = _ -> {};
   private volatile Supplier<CompletionStage<Void>> volumeCheck =
       () -> CompletableFuture.completedFuture(null);
   private volatile @Nullable TaskContext resumed;
@@ -190,8 +190,8 @@ final class DockerContainer extends EngineTask
             false);
     this.guard = new ContainerGuard(task(), server, lifecycle, fence::isGuarded);
     this.ranOnThisKernel = false;
-    exit().whenComplete((exit, failure) -> forgetFilesIf(failure != null && id != null));
-    Callbacks.whenComplete(exit(), (exit, failure) -> releaseStartLock());
+    exit().whenComplete((_, failure) -> forgetFilesIf(failure != null && id != null));
+    Callbacks.whenComplete(exit(), (_, _) -> releaseStartLock());
     closeRouteAtExit();
   }
 
@@ -585,7 +585,7 @@ final class DockerContainer extends EngineTask
   private void closeRouteAtExit() {
     RoutesToContainers routes = server.networks().routes();
     if (routes != null) {
-      Callbacks.whenComplete(exit(), (exit, failure) -> routes.ended(task()));
+      Callbacks.whenComplete(exit(), (_, _) -> routes.ended(task()));
     }
   }
 
@@ -828,7 +828,7 @@ final class DockerContainer extends EngineTask
               return true;
             },
             () -> !lifecycle.hasEnded())
-        .whenComplete((sent, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure != null) {
             LOG.debug("task={} could not be sent {}", name, signal, failure);
             poll();
@@ -857,9 +857,9 @@ final class DockerContainer extends EngineTask
                     .removals()
                     .remove(found.get(), task(), containerName())
                     .gone()
-                    .thenCompose(gone -> onWorker(() -> fence.removed(found.get())))
+                    .thenCompose(_ -> onWorker(() -> fence.removed(found.get())))
                 : CompletableFuture.completedFuture(null))
-        .thenCompose(gone -> onWorker(() -> registry.removed(this, id)));
+        .thenCompose(_ -> onWorker(() -> registry.removed(this, id)));
   }
 
   /**
@@ -958,7 +958,7 @@ final class DockerContainer extends EngineTask
             "the inspection of container " + containerName(),
             this::checkNow,
             () -> !lifecycle.hasEnded())
-        .whenComplete((found, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure != null && EngineFailures.isNotFound(failure)) {
             // Use a worker thread, because this deletes files.
             tools.work().execute(() -> gone(sought));

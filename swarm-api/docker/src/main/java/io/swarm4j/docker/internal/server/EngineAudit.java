@@ -71,7 +71,7 @@ public final class EngineAudit {
       }
       found
           .writtenVolumes()
-          .forEach(volume -> writers.computeIfAbsent(volume, first -> new TreeSet<>()).add(name));
+          .forEach(volume -> writers.computeIfAbsent(volume, _ -> new TreeSet<>()).add(name));
     }
     WriterGate gate = managed.gate();
     for (VolumeWriter writer : gate.runningWriters().toList()) {

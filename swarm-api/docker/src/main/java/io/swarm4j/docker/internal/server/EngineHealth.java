@@ -83,6 +83,6 @@ final class EngineHealth {
   private static String output(@Nullable List<HealthStateLog> log) {
     return log == null || log.isEmpty()
         ? ""
-        : Objects.requireNonNullElse(log.get(log.size() - 1).getOutput(), "").strip();
+        : Objects.requireNonNullElse(log.getLast().getOutput(), "").strip();
   }
 }

@@ -86,9 +86,9 @@ public final class KernelClaim {
           tasks.isEmpty()
               ? "another node"
               : "node "
-                  + tasks.get(0).getLabels().get(ContainerLabels.OWNER)
+                  + tasks.getFirst().getLabels().get(ContainerLabels.OWNER)
                   + " with the container "
-                  + ContainerNames.shown(tasks.get(0).getNames()[0]);
+                  + ContainerNames.shown(tasks.getFirst().getNames()[0]);
       throw new ConflictException(
           "a host has only one kernel data plane, and "
               + other

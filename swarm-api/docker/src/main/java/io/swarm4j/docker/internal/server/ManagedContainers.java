@@ -96,7 +96,7 @@ public final class ManagedContainers {
    *     after it had been created, and null otherwise
    */
   StandaloneContainer guest(TaskId task, @Nullable String addedTo) {
-    return guests.computeIfAbsent(task, first -> new StandaloneContainer(task, addedTo, this));
+    return guests.computeIfAbsent(task, _ -> new StandaloneContainer(task, addedTo, this));
   }
 
   /** Takes over a container from a previous run of the node. */

@@ -39,7 +39,7 @@ public final class NamedNetworking {
           endpoints.isEmpty()
               ? networks.unattached(
                   task.task().id(), task.scope() == null ? swarm.id(task) : task.scope().toString())
-              : endpoints.get(0).network();
+              : endpoints.getFirst().network();
       boolean closed =
           !endpoints.isEmpty()
               && NamedNetworks.withNames(task).keySet().stream()

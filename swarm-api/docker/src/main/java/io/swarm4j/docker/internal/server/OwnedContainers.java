@@ -404,7 +404,7 @@ public final class OwnedContainers {
     boolean hasPlaceOfTask =
         StandaloneLabels.task(found.getLabels()) == null && StandaloneEndpoints.isOnOverlay(found);
     return ContainerLabels.task(found.getLabels())
-        .filter(task -> isOwn(found.getLabels()))
+        .filter(_ -> isOwn(found.getLabels()))
         .filter(task ->
             hasPlaceOfTask
                 || Stream.of(found.getNames()).anyMatch(name -> name.endsWith("." + task))
@@ -422,7 +422,7 @@ public final class OwnedContainers {
         .filter(
             found -> task.equals(StandaloneLabels.task(found.getLabels())) && task(found).isEmpty())
         .map(Container::getId)
-        .reduce((newer, older) -> older);
+        .reduce((_, older) -> older);
   }
 
   /**

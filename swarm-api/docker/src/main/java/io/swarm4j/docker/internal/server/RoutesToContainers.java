@@ -170,8 +170,7 @@ public final class RoutesToContainers {
       NetworkHelper helper =
           direct ? null : helpers.computeIfAbsent(endpoint.getKey(), this::newHelper);
       return routes.computeIfAbsent(
-          task,
-          first -> new Route(address, helper, helper == null ? null : helper.forward(address)));
+          task, _ -> new Route(address, helper, helper == null ? null : helper.forward(address)));
     }
   }
 

@@ -119,7 +119,7 @@ public final class SharedNetworks implements AutoCloseable {
 
   private void use(TaskId task, String name, NetworkSpec spec, boolean besideBridge) {
     synchronized (lockOf(name)) {
-      used.computeIfAbsent(task, first -> ConcurrentHashMap.newKeySet()).add(name);
+      used.computeIfAbsent(task, _ -> ConcurrentHashMap.newKeySet()).add(name);
       if (find(name).isPresent()) {
         return;
       }
@@ -171,8 +171,7 @@ public final class SharedNetworks implements AutoCloseable {
   void adopted(TaskId task, Set<String> networks) {
     networks.stream()
         .filter(name -> name.startsWith(PREFIX))
-        .forEach(
-            name -> used.computeIfAbsent(task, first -> ConcurrentHashMap.newKeySet()).add(name));
+        .forEach(name -> used.computeIfAbsent(task, _ -> ConcurrentHashMap.newKeySet()).add(name));
   }
 
   /** Removes the networks that only this task has used. Its container must be gone. */

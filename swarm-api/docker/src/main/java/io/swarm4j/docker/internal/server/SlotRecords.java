@@ -84,7 +84,7 @@ public final class SlotRecords {
   private static List<Entry> read(Path file) {
     try {
       List<String> lines = Files.readAllLines(file);
-      if (lines.isEmpty() || !lines.get(0).equals(HEADER)) {
+      if (lines.isEmpty() || !lines.getFirst().equals(HEADER)) {
         throw new IOException("its first line is not '" + HEADER + "'");
       }
       return lines.stream().skip(1).map(SlotRecords::parse).toList();

@@ -86,8 +86,8 @@ final class StandaloneContainer implements Container {
   private volatile @Nullable Attachments networks;
   private volatile @Nullable Ip address;
   private volatile @Nullable Integer exitCode;
-  private volatile Consumer<@Nullable Integer> onStandstill = news -> {};
-  private volatile Consumer<Ip> onAddress = news -> {};
+  private volatile Consumer<@Nullable Integer> onStandstill = _ -> {};
+  private volatile Consumer<Ip> onAddress = _ -> {};
 
   StandaloneContainer(TaskContext context, ManagedContainers managed) {
     this.task = context.task().id();
@@ -451,7 +451,7 @@ final class StandaloneContainer implements Container {
     added = true;
     id = container;
     Answer answer =
-        new StandaloneEndpoints(tools.engine()).connect(container, places.get(0), asked, task);
+        new StandaloneEndpoints(tools.engine()).connect(container, places.getFirst(), asked, task);
     if (answer.status() == 200) {
       Objects.requireNonNull(server.kernel())
           .await(follow(container), "access to the virtual IPs of services");

@@ -70,7 +70,7 @@ final class StandaloneCreateRequest {
       ArrayNode servers = host.putArray("Dns");
       networks.nameservers().forEach(servers::add);
       own.forEach(servers::add);
-      all.put(GuestServices.SERVER_LABEL, networks.nameservers().get(0));
+      all.put(GuestServices.SERVER_LABEL, networks.nameservers().getFirst());
     }
     labels.forEach(all::put);
     return JSON.writeValueAsBytes(body);

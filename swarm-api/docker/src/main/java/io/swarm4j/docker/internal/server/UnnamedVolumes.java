@@ -234,7 +234,7 @@ public final class UnnamedVolumes {
 
   private static Mount withLabel(Mount mount, String key, @Nullable String value) {
     Map<String, String> labels = new TreeMap<>(mount.labels());
-    labels.compute(key, (same, former) -> value);
+    labels.compute(key, (_, _) -> value);
     return mount.withLabels(labels);
   }
 

@@ -173,7 +173,7 @@ final class WriterGate {
   private List<Written> written(VolumeWriter writer, List<Kept> kept) {
     ServiceSpec spec = writer.task().service();
     Map<String, DataUse.Kind> kinds = new HashMap<>();
-    DataUse.of(spec, "", writer.declared(), mount -> false)
+    DataUse.of(spec, "", writer.declared(), _ -> false)
         .data()
         .forEach(data -> kinds.put(data.target(), data.kind()));
     List<Written> written = new ArrayList<>();
@@ -295,7 +295,7 @@ final class WriterGate {
     }
     subpaths(found)
         .forEach((target, subpath) ->
-            candidates.computeIfPresent(target, (same, whole) -> whole + subpath.substring(1)));
+            candidates.computeIfPresent(target, (_, whole) -> whole + subpath.substring(1)));
     ContainerConfig image =
         tools
             .images()
@@ -455,7 +455,7 @@ final class WriterGate {
   /** Returns the advice to use the data directory of another container's swarm, if it is known. */
   private String directory(VolumeWriter writer, ListedContainer other) {
     return ContainerLabels.node(other.labels())
-        .filter(node -> writer.task().scope() == null)
+        .filter(_ -> writer.task().scope() == null)
         .map(server.owned().claim()::directoryOf)
         .filter(directory -> !directory.isEmpty())
         .map(directory -> ", or use the data directory of its swarm, which is " + directory)

@@ -95,7 +95,7 @@ public final class ConnectRoutes {
       return false;
     }
     try {
-      Network network = place.networks().get(0);
+      Network network = place.networks().getFirst();
       // Repeats the check now that the network is known. A worker node may learn of a network only
       // when a container is attached to it, and then the earlier check was skipped.
       requireConnectable(container, network);

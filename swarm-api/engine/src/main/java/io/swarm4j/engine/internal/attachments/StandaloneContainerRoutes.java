@@ -52,7 +52,7 @@ public final class StandaloneContainerRoutes {
 
   /** Returns whether the path is {@code /containers/{id}/rename}. */
   public static boolean isRename(List<String> path) {
-    return path.size() == 3 && path.get(0).equals("containers") && path.get(2).equals("rename");
+    return path.size() == 3 && path.getFirst().equals("containers") && path.get(2).equals("rename");
   }
 
   /**
@@ -71,7 +71,7 @@ public final class StandaloneContainerRoutes {
                             + call.query().get("name", "").replaceFirst("^/", "")
                             + "/json")
                     .thenAccept(attachments::identify)
-                    .handle((told, removedMeanwhile) -> answer));
+                    .handle((_, _) -> answer));
   }
 
   private CompletionStage<Response> create(Call call) {

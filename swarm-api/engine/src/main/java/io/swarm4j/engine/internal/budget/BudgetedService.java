@@ -32,6 +32,6 @@ public interface BudgetedService extends Function<Request, CompletionStage<Respo
   @Override
   default CompletionStage<Response> apply(Request request) {
     ClientConnections.Connection connection = connections().accept("", () -> {});
-    return answer(request, connection).whenComplete((response, failure) -> connection.closed());
+    return answer(request, connection).whenComplete((_, _) -> connection.closed());
   }
 }

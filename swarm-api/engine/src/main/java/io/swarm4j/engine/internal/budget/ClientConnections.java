@@ -140,13 +140,12 @@ public final class ClientConnections {
     private void moveTo(@Nullable String newOwner) {
       if (owner != null) {
         count--;
-        byOwner.computeIfPresent(
-            owner, (key, all) -> all.remove(this) && all.isEmpty() ? null : all);
+        byOwner.computeIfPresent(owner, (_, all) -> all.remove(this) && all.isEmpty() ? null : all);
       }
       owner = closed ? null : newOwner;
       if (owner != null) {
         count++;
-        byOwner.computeIfAbsent(owner, key -> new LinkedHashSet<>()).add(this);
+        byOwner.computeIfAbsent(owner, _ -> new LinkedHashSet<>()).add(this);
       }
     }
 

@@ -137,8 +137,8 @@ public final class Callers implements AutoCloseable {
     Runnable answered = tenant.opened();
     return after(delay)
         .thenCompose(
-            due -> Actor.as(grant.identity().name(), () -> tenant.answer(request, permission)))
-        .whenComplete((response, failure) -> answered.run())
+            _ -> Actor.as(grant.identity().name(), () -> tenant.answer(request, permission)))
+        .whenComplete((_, _) -> answered.run())
         .thenApply(response ->
             OpenStreams.observed(
                 response,
@@ -181,7 +181,7 @@ public final class Callers implements AutoCloseable {
     for (Grant grant : due) {
       Callbacks.whenComplete(
           state.thenCompose(view -> identifyAgain(grant.credential(), view)),
-          (identity, failure) -> {
+          (identity, _) -> {
             if (!grant.identity().equals(identity)) {
               streams.abort(grant);
             }

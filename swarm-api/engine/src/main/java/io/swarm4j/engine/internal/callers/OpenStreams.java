@@ -50,13 +50,13 @@ final class OpenStreams {
    * the credential with which the stream was opened and the identity of the caller.
    */
   synchronized void add(Grant grant, Sink sink) {
-    streams.computeIfAbsent(grant, any -> new HashSet<>()).add(sink);
+    streams.computeIfAbsent(grant, _ -> new HashSet<>()).add(sink);
     sink.whenEnded(() -> remove(grant, sink));
   }
 
   private synchronized void remove(Grant grant, Sink sink) {
     streams.computeIfPresent(
-        grant, (same, sinks) -> sinks.remove(sink) && sinks.isEmpty() ? null : sinks);
+        grant, (_, sinks) -> sinks.remove(sink) && sinks.isEmpty() ? null : sinks);
   }
 
   /**

@@ -90,7 +90,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
 
   private synchronized void follow() {
     if (!closed) {
-      watch = whole.watches().follow(whole.known().revision(), change -> true, this);
+      watch = whole.watches().follow(whole.known().revision(), _ -> true, this);
     }
   }
 
@@ -104,7 +104,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
     Swarm confined = id == null ? operator : operator.scopes().open(id);
     return byScope.compute(
         confined.scope(),
-        (name, known) -> {
+        (_, known) -> {
           Tenant tenant =
               known != null && Objects.equals(known.id, id) ? known : new Tenant(confined, id);
           tenant.used = confined.time().now();
@@ -136,7 +136,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   void forgetUnused(Instant now) {
     View view = whole.known();
     for (String scope : byScope.keySet()) {
-      byScope.computeIfPresent(scope, (name, tenant) -> tenant.isUnused(view, now) ? null : tenant);
+      byScope.computeIfPresent(scope, (_, tenant) -> tenant.isUnused(view, now) ? null : tenant);
     }
   }
 
@@ -240,7 +240,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
       }
       long took = loop.nanoTime() - begun;
       return answer
-          .whenComplete((response, failure) -> count(request, response, took))
+          .whenComplete((response, _) -> count(request, response, took))
           .thenApply(response -> limit(request, response));
     }
 

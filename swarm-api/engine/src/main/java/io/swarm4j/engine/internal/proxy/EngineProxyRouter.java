@@ -215,8 +215,8 @@ public final class EngineProxyRouter implements Outlet {
    */
   private static boolean describesContainers(List<String> path, Request request) {
     return request.method().equals("GET")
-        && path.get(0).equals("containers")
-        && path.get(path.size() - 1).equals("json")
+        && path.getFirst().equals("containers")
+        && path.getLast().equals("json")
         && path.size() <= 3;
   }
 }

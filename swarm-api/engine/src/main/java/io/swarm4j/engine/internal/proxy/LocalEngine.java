@@ -187,7 +187,7 @@ public final class LocalEngine implements AutoCloseable {
     CompletionStage<?> restart = restarts.next();
     read("/version")
         .thenAccept(told -> learn(told, restart))
-        .whenComplete((known, failure) -> {
+        .whenComplete((_, _) -> {
           letGo.cancel();
           synchronized (lock) {
             versionQuery = null;

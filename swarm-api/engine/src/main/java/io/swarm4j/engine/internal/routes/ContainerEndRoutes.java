@@ -96,7 +96,7 @@ public final class ContainerEndRoutes {
 
   @SuppressWarnings("UnnecessaryLambda") // Several routes share the function.
   private static java.util.function.Function<Void, Response> done() {
-    return done -> Answers.noContent();
+    return _ -> Answers.noContent();
   }
 
   /**

@@ -91,7 +91,7 @@ record DistributionRoute(Access access, FailedLookups failures) {
   private CompletionStage<Response> withStoredLogins(
       LocalEngine engine, String name, Response refusal) {
     return ServiceLogins.resolve(engine.registry(), name, storedLogins(name))
-        .exceptionally(refusedAgain -> Optional.empty())
+        .exceptionally(_ -> Optional.empty())
         .thenApply(found -> found.map(DistributionRoute::json).orElse(refusal));
   }
 

@@ -52,7 +52,7 @@ final class EngineEvents {
   void replay() {
     Callbacks.whenComplete(
         engine.events(call, this::pass, sink),
-        (done, failure) -> {
+        (_, failure) -> {
           warnOf(failure);
           if (failure != null && last != null) {
             sink.abort();
@@ -70,7 +70,7 @@ final class EngineEvents {
   void follow(Instant from) {
     Callbacks.whenComplete(
         engine.events(call, this::pass, sink),
-        (done, failure) -> {
+        (_, failure) -> {
           warnOf(failure);
           resumeLater(from);
         });
@@ -96,7 +96,7 @@ final class EngineEvents {
             Callbacks.whenComplete(
                 engine.events(
                     call.with(call.request().withParameter("since", text)), this::pass, sink),
-                (done, failure) -> resumeLater(from));
+                (_, _) -> resumeLater(from));
           }
         });
   }

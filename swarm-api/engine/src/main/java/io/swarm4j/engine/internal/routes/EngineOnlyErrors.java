@@ -49,10 +49,10 @@ public final class EngineOnlyErrors {
    */
   public static @Nullable ApiException refusal(Request request, Access access) {
     List<String> path = request.segments();
-    String remedy = path.isEmpty() ? null : REMEDIES.get(path.get(0));
+    String remedy = path.isEmpty() ? null : REMEDIES.get(path.getFirst());
     if (remedy == null) {
       return null;
-    } else if (path.get(0).equals("containers") && NEW.contains(path.get(path.size() - 1))) {
+    } else if (path.getFirst().equals("containers") && NEW.contains(path.getLast())) {
       remedy = "run the container as a service with docker service create";
     }
     String why =

@@ -56,16 +56,15 @@ record EngineVolumePrune(LocalEngine engine, VolumeProtection protection, Call c
     CompletionStage<ObjectNode> usage =
         unwanted.isEmpty()
             ? CompletableFuture.completedFuture(Json.object())
-            : engine.read("/system/df?type=volume").exceptionally(unknown -> Json.object());
+            : engine.read("/system/df?type=volume").exceptionally(_ -> Json.object());
     Set<String> deleted = new LinkedHashSet<>();
     CompletionStage<?> done = usage;
     for (String name : unwanted) {
-      done =
-          done.thenCompose(previous -> delete(name)).thenApply(gone -> gone && deleted.add(name));
+      done = done.thenCompose(_ -> delete(name)).thenApply(gone -> gone && deleted.add(name));
     }
     return done.thenCombine(
         usage,
-        (last, sizes) ->
+        (_, sizes) ->
             VolumeProtection.report(
                 call,
                 Json.list(deleted, Json::text),

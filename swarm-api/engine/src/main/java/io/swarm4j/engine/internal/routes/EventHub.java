@@ -50,7 +50,7 @@ public final class EventHub implements ChangeFeed.Listener, AutoCloseable {
 
   private synchronized void follow() {
     if (!closed && swarm != null) {
-      watch = SwarmInternals.follow(swarm, swarm.knownView().revision(), change -> true, this);
+      watch = SwarmInternals.follow(swarm, swarm.knownView().revision(), _ -> true, this);
     }
   }
 

@@ -160,7 +160,7 @@ public final class ExecRoutes {
     ObjectNode process =
         node.putObject("ProcessConfig")
             .put("tty", spec.tty())
-            .put("entrypoint", spec.command().get(0));
+            .put("entrypoint", spec.command().getFirst());
     ArrayNode arguments = process.putArray("arguments");
     spec.command().stream().skip(1).forEach(arguments::add);
     process.put("privileged", false);

@@ -121,7 +121,7 @@ public final class ExecSessions {
       synchronized (this) {
         interaction = run;
       }
-      run.exit().whenComplete((code, failure) -> ended(code));
+      run.exit().whenComplete((code, _) -> ended(code));
     }
 
     private synchronized void ended(@Nullable Integer code) {

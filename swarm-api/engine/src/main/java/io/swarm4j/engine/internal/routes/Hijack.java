@@ -49,7 +49,7 @@ final class Hijack {
       run = Interaction.failed(refused);
     }
     Interaction running = run;
-    running.exit().whenComplete((code, failure) -> finish(out, tty, failure));
+    running.exit().whenComplete((_, failure) -> finish(out, tty, failure));
     out.whenEnded(() -> {
       input.close();
       running.close();

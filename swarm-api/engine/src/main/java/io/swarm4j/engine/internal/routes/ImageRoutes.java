@@ -124,7 +124,7 @@ public final class ImageRoutes {
    */
   private static Routes.AsyncHandler nothingPruned(String what) {
     Response report = Answers.json(Json.object().putNull(what).put("SpaceReclaimed", 0));
-    return JsonStreams.pruning(call -> CompletableFuture.completedFuture(report));
+    return JsonStreams.pruning(_ -> CompletableFuture.completedFuture(report));
   }
 
   private CompletionStage<Response> diskUse(Call call) {

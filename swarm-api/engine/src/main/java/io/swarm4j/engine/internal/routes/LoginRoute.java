@@ -54,7 +54,7 @@ record LoginRoute(Access access) {
       return CompletableFuture.completedFuture(
           unchecked("managers do not ask that registry for this scope"));
     }
-    return engine.login(Json.bytes(login)).handle((answer, failure) -> verdict(registry, answer));
+    return engine.login(Json.bytes(login)).handle((answer, _) -> verdict(registry, answer));
   }
 
   private static Response verdict(String address, Response.@Nullable Whole answer) {

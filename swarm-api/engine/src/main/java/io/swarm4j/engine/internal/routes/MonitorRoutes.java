@@ -23,7 +23,7 @@ public record MonitorRoutes(NodeSeat seat, @Nullable Supplier<String> metrics) {
     if (path.size() != 1) {
       return null;
     }
-    return switch (path.get(0)) {
+    return switch (path.getFirst()) {
       case "healthz" -> reading(request, () -> health(seat.failure().lines().toList()));
       case "readyz" -> reading(request, () -> health(seat.troubles()));
       case "metrics" -> reading(request, this::measured);

@@ -80,10 +80,10 @@ public final class NetworkRoutes {
             .filter(network -> filters.matches("id", network.id().toString()))
             .filter(network -> filters.matches("name", network.name()))
             .filter(network -> filters.labels("label", network.spec().labels()))
-            .filter(network -> filters.is("scope", "swarm"))
+            .filter(_ -> filters.is("scope", "swarm"))
             // Every swarm network has the type "custom" rather than "builtin". As in Docker, this
             // includes the ingress network.
-            .filter(network -> filters.is("type", "custom"))
+            .filter(_ -> filters.is("type", "custom"))
             .filter(network ->
                 !filters.has("dangling")
                     || filters.booleanValue("dangling", true) == isDangling(network, swarm))
@@ -219,7 +219,7 @@ public final class NetworkRoutes {
     return swarm
         .networks()
         .removeAsync(find(swarm, call.variable("id")).id().toString())
-        .thenApply(removed -> Answers.noContent());
+        .thenApply(_ -> Answers.noContent());
   }
 
   private Response disconnect(Call call) {
@@ -329,7 +329,7 @@ public final class NetworkRoutes {
     return swarm
         .networks()
         .removeAsync(network.id().toString())
-        .thenApply(done -> removed.add(network.name()))
+        .thenApply(_ -> removed.add(network.name()))
         .exceptionally(failure -> {
           if (Failures.cause(failure) instanceof ConflictException) {
             return removed;

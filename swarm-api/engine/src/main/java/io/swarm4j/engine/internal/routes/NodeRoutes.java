@@ -56,7 +56,7 @@ public final class NodeRoutes {
             .filter(node -> filters.prefix("name", node.hostname()))
             .filter(node -> filters.labels("label", node.description().engineLabels()))
             .filter(node -> filters.labels("node.label", node.spec().labels()))
-            .filter(node -> filters.is("membership", "accepted"))
+            .filter(_ -> filters.is("membership", "accepted"))
             .filter(node -> filters.is("role", node.role().name().toLowerCase(Locale.ROOT)))
             .toList();
     return Answers.json(Json.list(found, node -> NodeJson.write(node, view.cluster())));
@@ -100,7 +100,7 @@ public final class NodeRoutes {
         .nodes()
         .updateAsync(
             ShortIds.expand(call.variable("id"), access.swarm().nodes()::get), version, spec)
-        .thenApply(node -> Answers.done());
+        .thenApply(_ -> Answers.done());
   }
 
   private CompletionStage<Response> remove(Call call) {
@@ -110,6 +110,6 @@ public final class NodeRoutes {
         .removeAsync(
             ShortIds.expand(call.variable("id"), access.swarm().nodes()::get),
             call.query().flag("force"))
-        .thenApply(removed -> Answers.done());
+        .thenApply(_ -> Answers.done());
   }
 }

@@ -39,7 +39,7 @@ public final class OperatorRoutes {
     routes
         .addAsync("GET", "/swarm4j/doctor", OPERATOR, call -> examine(call, false))
         .addAsync("POST", "/swarm4j/doctor", OPERATOR, call -> examine(call, true))
-        .get("/swarm4j/explain", READ, call -> text(StatusReports.ofAll(access)))
+        .get("/swarm4j/explain", READ, _ -> text(StatusReports.ofAll(access)))
         .get(
             "/swarm4j/explain/{name}",
             READ,
@@ -51,8 +51,8 @@ public final class OperatorRoutes {
         .get(
             "/swarm4j/volumes/restore",
             OPERATOR,
-            call -> text(lines(access.swarm().volumes().checkRestore())))
-        .addAsync("POST", "/swarm4j/volumes/restore", OPERATOR, call -> confirmRestore())
+            _ -> text(lines(access.swarm().volumes().checkRestore())))
+        .addAsync("POST", "/swarm4j/volumes/restore", OPERATOR, _ -> confirmRestore())
         .post("/swarm4j/backup", OPERATOR, this::backup)
         .post("/swarm4j/finish-upgrade", OPERATOR, this::finishUpgrade);
   }
@@ -102,7 +102,7 @@ public final class OperatorRoutes {
     SwarmVolumes volumes = access.swarm().scopes().open(call.query().get("scope", "")).volumes();
     return volumes
         .acceptAsync(expanded(volumes, volume), ShortIds.expand(node, access.swarm().nodes()::get))
-        .thenApply(done ->
+        .thenApply(_ ->
             text(
                 "the copy on node "
                     + node

@@ -118,7 +118,7 @@ public final class PayloadRoutes {
     return swarm
         .secrets()
         .updateLabelsAsync(present.id().toString(), version, wanted.labels())
-        .thenApply(secret -> Answers.done());
+        .thenApply(_ -> Answers.done());
   }
 
   /**
@@ -142,7 +142,7 @@ public final class PayloadRoutes {
     return swarm
         .configs()
         .updateLabelsAsync(present.id().toString(), version, wanted.labels())
-        .thenApply(config -> Answers.done());
+        .thenApply(_ -> Answers.done());
   }
 
   private static void requireOnlyLabels(boolean onlyLabels) {
@@ -159,7 +159,7 @@ public final class PayloadRoutes {
         .swarm()
         .secrets()
         .removeAsync(ShortIds.expand(call.variable("id"), access.swarm().secrets()::get))
-        .thenApply(removed -> Answers.noContent());
+        .thenApply(_ -> Answers.noContent());
   }
 
   private CompletionStage<Response> removeConfig(Call call) {
@@ -167,6 +167,6 @@ public final class PayloadRoutes {
         .swarm()
         .configs()
         .removeAsync(ShortIds.expand(call.variable("id"), access.swarm().configs()::get))
-        .thenApply(removed -> Answers.noContent());
+        .thenApply(_ -> Answers.noContent());
   }
 }

@@ -38,8 +38,8 @@ public final class ReleaseRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .get("/swarm4j/releases", READ, call -> Answers.json(releases()))
-        .get("/swarm4j/releases/traefik", READ, call -> Answers.json(traefik()));
+        .get("/swarm4j/releases", READ, _ -> Answers.json(releases()))
+        .get("/swarm4j/releases/traefik", READ, _ -> Answers.json(traefik()));
   }
 
   /**

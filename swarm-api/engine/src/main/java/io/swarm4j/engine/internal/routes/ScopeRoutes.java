@@ -223,7 +223,7 @@ public final class ScopeRoutes {
   }
 
   private static Response table(List<List<String>> rows) {
-    int[] widths = new int[rows.get(0).size()];
+    int[] widths = new int[rows.getFirst().size()];
     for (List<String> row : rows) {
       Arrays.setAll(widths, column -> Math.max(widths[column], row.get(column).length()));
     }

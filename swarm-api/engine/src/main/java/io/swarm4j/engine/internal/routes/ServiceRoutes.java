@@ -88,7 +88,7 @@ public final class ServiceRoutes {
             .filter(service -> filters.prefix("name", service.name()))
             .filter(service -> filters.labels("label", service.spec().labels()))
             .filter(service -> filters.is("mode", mode(service.spec().mode())))
-            .filter(service -> filters.is("runtime", "container"))
+            .filter(_ -> filters.is("runtime", "container"))
             .toList();
     if (!access.isTenant() && found.stream().mapToLong(Footprint::of).sum() <= MAX_CACHED) {
       return SwapFields.answer(call, texts.list(found, counts, view));
@@ -195,8 +195,8 @@ public final class ServiceRoutes {
         .services()
         .asGiven()
         .updateAsync(id, version, with(login, SwapFields.preserveSwap(call, spec, present.spec())))
-        .thenApply(service ->
-            updated(Stream.concat(notes.stream(), warnings(body, spec).stream()).toList()));
+        .thenApply(
+            _ -> updated(Stream.concat(notes.stream(), warnings(body, spec).stream()).toList()));
   }
 
   /**
@@ -233,7 +233,7 @@ public final class ServiceRoutes {
     return swarm
         .services()
         .removeAsync(find(swarm, call).id().toString())
-        .thenApply(removed -> Answers.done());
+        .thenApply(_ -> Answers.done());
   }
 
   /**

@@ -105,7 +105,7 @@ public final class StatsRoute {
           .usageAsync(task.id().toString())
           .thenApply(report -> {
             if (!report.isComplete()) {
-              String why = report.missing().get(0).reason();
+              String why = report.missing().getFirst().reason();
               throw new ApiException(
                   503, "the statistics of container " + name + " are not available: " + why);
             }
@@ -116,7 +116,7 @@ public final class StatsRoute {
     CompletionStage<UsageReport> next() {
       CompletableFuture<Void> due = new CompletableFuture<>();
       loop.schedule(PERIOD, () -> due.complete(null));
-      return due.thenCompose(now -> sample());
+      return due.thenCompose(_ -> sample());
     }
 
     void start(Sink sink, UsageReport first) {

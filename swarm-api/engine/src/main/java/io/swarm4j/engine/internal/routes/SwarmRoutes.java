@@ -114,7 +114,7 @@ public final class SwarmRoutes {
     View view = access.local().knownView();
     List<Node> managers =
         view.nodes().stream().filter(node -> node.role() == NodeRole.MANAGER).toList();
-    if (managers.size() != 1 || !isAt(managers.get(0), options.advertise())) {
+    if (managers.size() != 1 || !isAt(managers.getFirst(), options.advertise())) {
       throw new ApiException(
           400,
           "ForceNewCluster: a running manager cannot remove the other managers or change its"

@@ -47,7 +47,7 @@ public final class SystemRoutes {
         .addAsync("GET", "/version", READ, this::version)
         .addAsync("GET", "/info", READ, this::info)
         // Only a container engine has plugins.
-        .get("/plugins", READ, call -> Answers.json(Json.array()))
+        .get("/plugins", READ, _ -> Answers.json(Json.array()))
         .addAsync("POST", "/auth", READ, new LoginRoute(access)::answer);
   }
 

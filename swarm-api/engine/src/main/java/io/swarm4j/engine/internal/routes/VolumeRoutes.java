@@ -103,15 +103,15 @@ public final class VolumeRoutes {
 
   private CompletionStage<ObjectNode> ofRuntime(Filters filters) {
     Predicate<String> claimed =
-        filters.has("dangling") ? new VolumeProtection(access)::covers : name -> false;
+        filters.has("dangling") ? new VolumeProtection(access)::covers : _ -> false;
     Map<String, Long> uses = uses();
     return volumes()
         .list()
         .thenApply(all ->
             all.stream()
                 .filter(each -> filters.matches("name", each.name()))
-                .filter(each -> filters.is("driver", "local"))
-                .filter(each -> filters.labels("label", Map.of()))
+                .filter(_ -> filters.is("driver", "local"))
+                .filter(_ -> filters.labels("label", Map.of()))
                 .filter(each ->
                     !filters.has("dangling")
                         || filters.booleanValue("dangling", true)
@@ -228,8 +228,7 @@ public final class VolumeRoutes {
               && !call.query().flag("force")) {
             throw missing(name);
           }
-          return call.asCaller(() -> stored.release(meant))
-              .thenApply(released -> Answers.noContent());
+          return call.asCaller(() -> stored.release(meant)).thenApply(_ -> Answers.noContent());
         });
   }
 
@@ -308,7 +307,7 @@ public final class VolumeRoutes {
             found.stream().allMatch(each -> used.contains(each.name()))
                 ? CompletableFuture.completedFuture(found)
                 // This fails on a worker that does not know its tasks yet.
-                : Access.host(access.local()).state().caughtUp().thenApply(current -> found))
+                : Access.host(access.local()).state().caughtUp().thenApply(_ -> found))
         .thenCompose(found -> {
           CompletionStage<ArrayNode> removed = CompletableFuture.completedFuture(Json.array());
           for (Volume each : found) {

@@ -272,7 +272,7 @@ public record AddressSelection(
                 && AddressTexts.isIpv6(Objects.toString(inUse.advertisedHost(), ""));
     List<String> ofLink = (ipv6 ? host.ipv6() : host.ipv4()).on(name);
     if (!ofLink.isEmpty()) {
-      return last != null && ofLink.contains(last) ? last : ofLink.get(0);
+      return last != null && ofLink.contains(last) ? last : ofLink.getFirst();
     } else if (running && last != null) {
       // Keeps the previous address. The interface has no address at the moment, but may be about to
       // get a new one.
@@ -294,15 +294,15 @@ public record AddressSelection(
     List<String> ofLink = last == null ? List.of() : host.on(link);
     List<String> usable = host.usable();
     if (!ofLink.isEmpty()) {
-      return ofLink.get(0);
+      return ofLink.getFirst();
     } else if (last != null && (running || usable.isEmpty())) {
       // Keeps the previous address although the host no longer has it. Its interface may come back,
       // so the node does not switch to another interface.
       return last;
     } else if (usable.size() <= 1) {
-      return usable.isEmpty() ? LOOPBACK : usable.get(0);
+      return usable.isEmpty() ? LOOPBACK : usable.getFirst();
     } else if (!managers.isEmpty()) {
-      return Objects.requireNonNullElse(host.sourceAddressToward(managers), usable.get(0));
+      return Objects.requireNonNullElse(host.sourceAddressToward(managers), usable.getFirst());
     }
     throw new InvalidSpecException(
         List.of(

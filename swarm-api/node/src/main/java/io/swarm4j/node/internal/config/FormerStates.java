@@ -59,8 +59,7 @@ record FormerStates(Path directory, List<String> files) {
     DirectorySync.sync(unfinished());
     DirectorySync.sync(directory);
     List<Integer> older = numbers();
-    Path copy =
-        folder().resolve(Integer.toString(older.isEmpty() ? 1 : older.get(older.size() - 1) + 1));
+    Path copy = folder().resolve(Integer.toString(older.isEmpty() ? 1 : older.getLast() + 1));
     Files.move(unfinished(), copy);
     DirectorySync.sync(folder());
     LOG.warn(

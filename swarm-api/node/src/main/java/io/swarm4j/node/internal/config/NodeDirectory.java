@@ -268,7 +268,7 @@ public final class NodeDirectory implements AutoCloseable {
    * been unlocked yet.
    */
   public synchronized @Nullable UnlockKey unlockKey() {
-    return unlockKeys.isEmpty() ? null : unlockKeys.get(0);
+    return unlockKeys.isEmpty() ? null : unlockKeys.getFirst();
   }
 
   /**

@@ -132,7 +132,7 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
     CompletableFuture<Host> wait = new CompletableFuture<>();
     waits.add(wait);
     Timer limit = loop.schedule(LIMIT, () -> wait.completeExceptionally(absence.get()));
-    return wait.whenComplete((found, failure) -> {
+    return wait.whenComplete((_, _) -> {
       limit.cancel();
       synchronized (this) {
         waits.removeIf(CompletableFuture::isDone);
@@ -180,7 +180,7 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
 
   @Override
   public CompletionStage<?> caughtUp() {
-    return withHost(host -> host.state().caughtUp().thenApply(done -> host));
+    return withHost(host -> host.state().caughtUp().thenApply(_ -> host));
   }
 
   @Override

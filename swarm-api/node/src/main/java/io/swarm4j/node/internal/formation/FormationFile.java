@@ -46,7 +46,7 @@ public record FormationFile(Path directory) {
   public boolean hasSameCluster(MemberList members) {
     return hasList(members)
         || (members.dns()
-            && read().getProperty("members", "").endsWith(" at " + members.entries().get(0)));
+            && read().getProperty("members", "").endsWith(" at " + members.entries().getFirst()));
   }
 
   /** Checks whether the last save was that of {@link #saveJoinOfFormedSwarm}. */

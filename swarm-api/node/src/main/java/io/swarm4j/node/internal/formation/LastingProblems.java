@@ -31,7 +31,7 @@ public final class LastingProblems {
   }
 
   private boolean select(String text, long nanoTime) {
-    Problem problem = problems.computeIfAbsent(text, fresh -> new Problem(nanoTime));
+    Problem problem = problems.computeIfAbsent(text, _ -> new Problem(nanoTime));
     boolean due = !problem.selected && nanoTime - problem.since >= PATIENCE_NANOS;
     problem.selected |= due;
     return due;

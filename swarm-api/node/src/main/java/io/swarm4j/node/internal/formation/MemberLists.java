@@ -81,7 +81,7 @@ public final class MemberLists {
             "",
             "this member's own address, because the members " + members + " have different ports")
         .orThrow();
-    return new HostPort("0.0.0.0", ports.get(0));
+    return new HostPort("0.0.0.0", ports.getFirst());
   }
 
   /**
@@ -108,7 +108,7 @@ public final class MemberLists {
     if (!members.dns()) {
       return members.entries();
     }
-    HostPort name = HostPort.parse(members.entries().get(0));
+    HostPort name = HostPort.parse(members.entries().getFirst());
     try {
       InetAddress[] all = InetAddress.getAllByName(name.host());
       boolean v4 = Stream.of(all).anyMatch(Inet4Address.class::isInstance);

@@ -37,7 +37,7 @@ public record GrpcLeaderLink(LeaderCalls calls) implements LeaderLink {
         answer.completeExceptionally(Failures.cause(failure));
       }
     });
-    var _ = answer.whenComplete((outcome, failure) -> call.toCompletableFuture().cancel(false));
+    var _ = answer.whenComplete((_, _) -> call.toCompletableFuture().cancel(false));
     return answer;
   }
 }

@@ -53,7 +53,7 @@ public final class LeaderStreams implements NodeStreams, AutoCloseable {
       return connection().open(node, new ToTask.Open(request, credit), receiver);
     } catch (RuntimeException unreachable) {
       receiver.accept(lost(String.valueOf(unreachable.getMessage())));
-      return part -> {};
+      return _ -> {};
     }
   }
 

@@ -108,7 +108,7 @@ public final class DataPlanes {
   }
 
   private static Optional<String> familyProblem(String address, List<Integer> ipVersions) {
-    String family = "IPv" + ipVersions.get(0);
+    String family = "IPv" + ipVersions.getFirst();
     return ipVersions.contains(ipVersion(address))
         ? Optional.empty()
         : Optional.of(
@@ -227,8 +227,7 @@ public final class DataPlanes {
    */
   public static void requireReachable(NodeSettings settings, List<HostPort> managers) {
     loopbackProblem(settings)
-        .filter(problem ->
-            managers.stream().map(HostPort::host).noneMatch(AddressSelection::isLoopback))
+        .filter(_ -> managers.stream().map(HostPort::host).noneMatch(AddressSelection::isLoopback))
         .ifPresent(problem -> {
           throw new ConflictException(problem);
         });

@@ -126,7 +126,7 @@ public final class Joining {
               settings,
               NodeTls.client(joined::credentials, settings.time()),
               joined.managers(),
-              calls -> {},
+              _ -> {},
               calls -> calls.call(NodeProtocol.LEAVE, request, TAKE_BACK_LIMIT));
       LOG.debug("the failed join was withdrawn at revision {}", done.revision());
       return true;
@@ -155,8 +155,7 @@ public final class Joining {
         Loop loop = time.newLoop(name + "-joining");
         ManagerClient client = new ManagerClient(tls, connections, "");
         LeaderCalls calls =
-            new LeaderCalls(
-                client, new KnownManagers(managers, news -> {}), loop, time.newChance())) {
+            new LeaderCalls(client, new KnownManagers(managers, _ -> {}), loop, time.newChance())) {
       underWay.accept(calls);
       return await(call.apply(calls));
     }
@@ -183,7 +182,7 @@ public final class Joining {
    */
   public static <A> A awaitForTask(CompletionStage<A> stage) {
     CountDownLatch over = new CountDownLatch(1);
-    stage.whenComplete((value, failure) -> over.countDown());
+    stage.whenComplete((_, _) -> over.countDown());
     try {
       over.await();
     } catch (InterruptedException stop) {

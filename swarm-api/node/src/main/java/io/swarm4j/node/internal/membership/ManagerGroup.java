@@ -523,7 +523,7 @@ public final class ManagerGroup {
   public CompletionStage<Void> remove(NodeId manager) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     log.remove(manager.toString())
-        .whenComplete((gone, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure == null || Failures.cause(failure) instanceof NotFoundException) {
             done.complete(null);
           } else {

@@ -86,7 +86,7 @@ final class NetworkStateTable {
         return whole;
       }
       restricted = restricted == null ? new HashMap<>(2) : restricted;
-      return restricted.computeIfAbsent(hidden, first -> Encoded.of(interest.restrict(object)));
+      return restricted.computeIfAbsent(hidden, _ -> Encoded.of(interest.restrict(object)));
     }
   }
 
@@ -162,7 +162,7 @@ final class NetworkStateTable {
   NetworkStateTable(View first) {
     view = first;
     common = NetworkInterest.common(first);
-    first.objects().forEach(object -> refresh(object.id(), update -> {}));
+    first.objects().forEach(object -> refresh(object.id(), _ -> {}));
   }
 
   View view() {
@@ -201,7 +201,7 @@ final class NetworkStateTable {
   ObjectBatch commonBucket(int bucket) {
     return commonBuckets.computeIfAbsent(
         bucket,
-        stale ->
+        _ ->
             ObjectBatch.of(
                 buckets.get(bucket).values().stream()
                     .map(row -> new Step(null, row.seenBy(common)))

@@ -16,8 +16,7 @@ final class TopicIndex<T> {
   private final Map<NetworkId, Set<T>> byTopic = new HashMap<>();
 
   void add(T member, Set<NetworkId> topics) {
-    topics.forEach(
-        topic -> byTopic.computeIfAbsent(topic, first -> new LinkedHashSet<>()).add(member));
+    topics.forEach(topic -> byTopic.computeIfAbsent(topic, _ -> new LinkedHashSet<>()).add(member));
   }
 
   void remove(T member, Set<NetworkId> topics) {

@@ -55,7 +55,7 @@ public record ApiAuthority(ClientAuthority stored, Time time) {
   }
 
   public X509Certificate root() {
-    return Certificates.parse(stored.root()).get(0);
+    return Certificates.parse(stored.root()).getFirst();
   }
 
   /**

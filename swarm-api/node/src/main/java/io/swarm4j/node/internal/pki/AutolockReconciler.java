@@ -82,7 +82,7 @@ public final class AutolockReconciler {
     if (!current) {
       barrier
           .get()
-          .whenComplete((done, behind) -> {
+          .whenComplete((_, behind) -> {
             if (behind == null) {
               manager.loop().execute(this::caughtUp);
             }
@@ -146,7 +146,7 @@ public final class AutolockReconciler {
   private void notifyWaiters() {
     awaitedKeys.forEach((applied, key) -> {
       if (key.equals(settledOn)) {
-        Callbacks.whenComplete(afterChange, (done, failure) -> applied.complete(null));
+        Callbacks.whenComplete(afterChange, (_, _) -> applied.complete(null));
       }
     });
     awaitedKeys.keySet().removeIf(CompletableFuture::isDone);

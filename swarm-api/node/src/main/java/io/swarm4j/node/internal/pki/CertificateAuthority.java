@@ -120,7 +120,7 @@ public final class CertificateAuthority {
   public static CertificateAuthority of(String rootPem, String keyPem, Time time) {
     List<X509Certificate> given =
         read(() -> Certificates.parse(rootPem), "root", "a certificate in PEM");
-    X509Certificate root = given.get(0);
+    X509Certificate root = given.getFirst();
     PrivateKey key = read(() -> Certificates.parseKey(keyPem), "key", "an EC or RSA key in PEM");
     Check.of("Authority")
         .that(

@@ -62,7 +62,7 @@ public final class OwnCredentials implements NodeTls.Source {
   private static NodeDescription.Trust describe(NodeCredentials now) {
     List<java.security.cert.X509Certificate> roots = now.trust().roots();
     return new NodeDescription.Trust(
-        Certificates.fingerprint(roots.get(0)), issuer(now), now.expires());
+        Certificates.fingerprint(roots.getFirst()), issuer(now), now.expires());
   }
 
   /**

@@ -28,7 +28,7 @@ public record PeerVerifier(
     NodeTls.Source own, Time time, BiConsumer<NodeId, NodeIdentity> observer) {
 
   PeerVerifier(NodeTls.Source own, Time time) {
-    this(own, time, (wanted, found) -> {});
+    this(own, time, (_, _) -> {});
   }
 
   /** Returns the node that the authority of a channel names, or null if it is only an address. */

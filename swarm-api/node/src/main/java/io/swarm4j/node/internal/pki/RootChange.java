@@ -137,7 +137,7 @@ public final class RootChange implements Reconciler {
 
   private static List<Node> behind(Transaction tx, Authority.Rotation rotation) {
     String wanted =
-        Certificates.fingerprint(Certificates.parse(rotation.root()).get(0).getPublicKey());
+        Certificates.fingerprint(Certificates.parse(rotation.root()).getFirst().getPublicKey());
     List<Node> behind = new ArrayList<>();
     for (Node node : tx.nodes()) {
       NodeDescription.Trust trust = node.description().trust();

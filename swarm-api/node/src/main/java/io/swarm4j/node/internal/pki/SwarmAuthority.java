@@ -119,7 +119,7 @@ public final class SwarmAuthority implements CertificateIssuer {
    * new root, with a chain that leads to the old root through the cross-signed certificate.
    */
   public static CertificateAuthority signer(Authority authority, Time time) {
-    X509Certificate root = Certificates.parse(authority.root()).get(0);
+    X509Certificate root = Certificates.parse(authority.root()).getFirst();
     Authority.Rotation rotation = authority.rotation();
     if (rotation == null) {
       return new CertificateAuthority(
@@ -128,7 +128,7 @@ public final class SwarmAuthority implements CertificateIssuer {
     List<X509Certificate> path = new ArrayList<>(Certificates.parse(rotation.crossSigned()));
     path.add(root);
     return new CertificateAuthority(
-        Certificates.parse(rotation.root()).get(0),
+        Certificates.parse(rotation.root()).getFirst(),
         Certificates.readKey(rotation.key().bytes()),
         path,
         time);

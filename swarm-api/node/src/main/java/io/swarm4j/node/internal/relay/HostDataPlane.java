@@ -246,7 +246,7 @@ public final class HostDataPlane implements AutoCloseable {
                     + " has moved to "
                     + Advertised.address(settings, 0).host()
                     + ", but still opens its published ports at "
-                    + outside.get(0)
+                    + outside.getFirst()
                     + "; restart the node");
   }
 

@@ -140,7 +140,7 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
    */
   private void shutdownOutputIfFlushed() {
     if (remoteInputEnded && unwritten == 0) {
-      var _ = ((DuplexChannel) socket).shutdownOutput().addListener(done -> endIfDone());
+      var _ = ((DuplexChannel) socket).shutdownOutput().addListener(_ -> endIfDone());
     }
   }
 

@@ -47,7 +47,7 @@ public final class AuditCalls {
     List<CompletableFuture<Answer>> answers =
         managers.stream().map(manager -> ask(manager, limit).toCompletableFuture()).toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-        .thenApply(done -> report(answers.stream().map(CompletableFuture::join).toList()));
+        .thenApply(_ -> report(answers.stream().map(CompletableFuture::join).toList()));
   }
 
   private CompletionStage<Answer> ask(Node manager, Duration limit) {

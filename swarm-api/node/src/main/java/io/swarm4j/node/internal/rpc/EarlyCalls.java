@@ -51,7 +51,7 @@ public final class EarlyCalls {
         });
     Context.current()
         .addListener(
-            ended -> {
+            _ -> {
               waiting.removeIf(each -> each == call);
               call.completeExceptionally(
                   new UnavailableException("the caller has cancelled the request"));

@@ -115,7 +115,7 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
       connection.pipeline().addLast(new TurnTimer(client));
     }
     context.fireChannelRead(connection);
-    connection.closeFuture().addListener(closed -> endTurnLater(client, /* finished= */ false));
+    connection.closeFuture().addListener(_ -> endTurnLater(client, /* finished= */ false));
   }
 
   private void endTurn(ChannelHandlerContext context, SocketAddress client, boolean finished) {

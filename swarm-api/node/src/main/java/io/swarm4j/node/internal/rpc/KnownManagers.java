@@ -58,7 +58,7 @@ public final class KnownManagers {
   public KnownManagers(List<String> known, Consumer<List<String>> changed) {
     this.addresses.addAll(known);
     this.changed = changed;
-    this.leader = known.isEmpty() ? null : known.get(0);
+    this.leader = known.isEmpty() ? null : known.getFirst();
   }
 
   /**

@@ -116,7 +116,7 @@ public final class LeaderCalls implements AutoCloseable {
     underWay.add(attempt.answer);
     Callbacks.whenComplete(
         attempt.answer,
-        (value, failure) -> {
+        (_, _) -> {
           underWay.remove(attempt.answer);
           attempt.open.forEach(call -> call.cancel(false));
         });

@@ -55,7 +55,7 @@ public final class ManagerClient implements AutoCloseable {
   private final Set<ManagedChannel> channels = new LinkedHashSet<>();
   private final Map<Target, CachedChannel> kept = new HashMap<>();
   private volatile @Nullable RequiredGroup ofManager;
-  private volatile RequiredGroup ofWorker = method -> null;
+  private volatile RequiredGroup ofWorker = _ -> null;
   private boolean closed;
 
   /** Selects the Raft group whose managers may answer a call. */
@@ -268,7 +268,7 @@ public final class ManagerClient implements AutoCloseable {
           }
         });
     var _ =
-        answer.whenComplete((value, failure) -> {
+        answer.whenComplete((_, _) -> {
           // Cancels an abandoned call that is not connected yet, because gRPC would otherwise
           // still send the request once the connection is made.
           if (answer.isCancelled() && channel.getState(false) != ConnectivityState.READY) {

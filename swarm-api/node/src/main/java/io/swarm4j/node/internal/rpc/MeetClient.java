@@ -73,7 +73,7 @@ public final class MeetClient implements AutoCloseable {
     Exchange exchange = new Exchange(call, greeting);
     call.start(exchange, new Metadata());
     call.request(2);
-    return exchange.reply.whenComplete((reply, failure) -> channel.shutdownNow());
+    return exchange.reply.whenComplete((_, _) -> channel.shutdownNow());
   }
 
   @Override
@@ -110,7 +110,7 @@ public final class MeetClient implements AutoCloseable {
       try {
         Session begun =
             new Session(
-                own.chain().get(0),
+                own.chain().getFirst(),
                 tls.getPeerCertificates()[0],
                 ClusterSecret.nonce(),
                 serverNonce);

@@ -23,7 +23,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * stream grant each other.
  */
 public final class StreamCalls implements ServerCallHandler<ToStream, FromStream> {
-  private static final NodeStreams.Stream OPENING = part -> {};
+  private static final NodeStreams.Stream OPENING = _ -> {};
 
   private final Manager manager;
 

@@ -259,7 +259,7 @@ public final class WorkerGroup {
         .forEach(manager -> answers.put(manager, node.ask(manager).toCompletableFuture()));
     var _ =
         CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
-            .whenComplete((all, failure) -> loop.execute(() -> decide(answers, began)));
+            .whenComplete((_, _) -> loop.execute(() -> decide(answers, began)));
   }
 
   private synchronized void decide(

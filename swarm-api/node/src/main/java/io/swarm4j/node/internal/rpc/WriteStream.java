@@ -98,7 +98,7 @@ final class WriteStream {
       return write.outcome;
     }
     CompletableFuture<WriteOutcome> outcome = connection.call(request, answerTime);
-    Callbacks.thenAccept(outcome, answered -> loop.execute(this::open));
+    Callbacks.thenAccept(outcome, _ -> loop.execute(this::open));
     return outcome;
   }
 
@@ -130,7 +130,7 @@ final class WriteStream {
       return;
     }
     CompletableFuture<WriteOutcome> call = connection.call(write.request, answerTime);
-    Callbacks.whenComplete(write.outcome, (outcome, failure) -> call.cancel(false));
+    Callbacks.whenComplete(write.outcome, (_, _) -> call.cancel(false));
     Callbacks.whenComplete(
         call,
         (outcome, failure) -> {
