@@ -124,7 +124,7 @@
         BadImport                Short nested names are clear in the few files that import them.
         NonApiType               Private helpers return TreeSet to show that the order matters.
         StringConcatToTextBlock  Protocol texts and YAML in tests need visible line ends.
-        IfChainToSwitch          A switch over patterns makes a new JVM generate classes, which slows its start.
+        IfChainToSwitch          It proposes a default branch, whereas a switch over a sealed type should name every case.
         MixedMutabilityReturnType  It objects to an early return of List.of() from a method that otherwise fills a list.
       Tests may also ignore futures, because they start an operation and then assert its effects.
     -->

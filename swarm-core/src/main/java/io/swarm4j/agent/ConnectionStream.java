@@ -86,13 +86,14 @@ final class ConnectionStream implements TaskStreams.OpenStream {
 
   @Override
   public void handle(ToTask part) {
-    if (part instanceof ToTask.Credit more) {
-      outlet.grant(more.bytes());
-    } else if (part instanceof ToTask.Input more) {
-      input.feed(more.bytes());
-    } else if (part instanceof ToTask.InputEnd) {
-      inputEnded = true;
-      input.end();
+    switch (part) {
+      case ToTask.Credit more -> outlet.grant(more.bytes());
+      case ToTask.Input more -> input.feed(more.bytes());
+      case ToTask.InputEnd _ -> {
+        inputEnded = true;
+        input.end();
+      }
+      case ToTask.Open _, ToTask.Resize _, ToTask.Cancel _, ToTask.Interrupt _ -> {}
     }
   }
 

@@ -86,17 +86,16 @@ final class InteractiveStream implements TaskStreams.OpenStream {
 
   @Override
   public void handle(ToTask part) {
-    if (part instanceof ToTask.Credit more) {
-      outlet.grant(more.bytes());
-    } else if (part instanceof ToTask.Resize resize && interaction != null) {
-      interaction.resize(resize.size());
-    } else if (part instanceof ToTask.Input more && input != null) {
-      input.feed(more.bytes());
-    } else if (part instanceof ToTask.InputEnd && input != null) {
-      inputComplete = true;
-      input.end();
-    } else if (part instanceof ToTask.Interrupt) {
-      stop();
+    switch (part) {
+      case ToTask.Credit more -> outlet.grant(more.bytes());
+      case ToTask.Resize resize when interaction != null -> interaction.resize(resize.size());
+      case ToTask.Input more when input != null -> input.feed(more.bytes());
+      case ToTask.InputEnd _ when input != null -> {
+        inputComplete = true;
+        input.end();
+      }
+      case ToTask.Interrupt _ -> stop();
+      case ToTask.Open _, ToTask.Input _, ToTask.InputEnd _, ToTask.Resize _, ToTask.Cancel _ -> {}
     }
   }
 

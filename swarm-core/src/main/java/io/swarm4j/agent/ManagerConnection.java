@@ -359,42 +359,48 @@ final class ManagerConnection {
   }
 
   private void handle(ToNode message) {
-    if (message instanceof ToNode.Registered registered) {
-      registered(registered);
-    } else if (message instanceof ToNode.Refused refused) {
-      lost(connection, refused.why());
-      if (refused.equals(ToNode.Refused.NO_MEMBER)) {
-        listener.expelled();
+    switch (message) {
+      case ToNode.Registered registered -> registered(registered);
+      case ToNode.Refused refused -> {
+        lost(connection, refused.why());
+        if (refused.equals(ToNode.Refused.NO_MEMBER)) {
+          listener.expelled();
+        }
       }
-    } else if (message instanceof ToNode.HeartbeatHeard heard && heard.session() == session) {
-      fencing.renew(
-          NodeTiming.of(heard.failover(), heard.next()), sentAt(heard), heard.unconfirmed());
-      search.cancel();
-      unansweredBeats = 0;
-      backoff.spreadOver(heard.spread());
-      if (!listener.isRemovingWriter()) { // The leader repeats its orders.
-        deleter.handle(heard.deletions());
+      case ToNode.HeartbeatHeard heard when heard.session() == session -> {
+        fencing.renew(
+            NodeTiming.of(heard.failover(), heard.next()), sentAt(heard), heard.unconfirmed());
+        search.cancel();
+        unansweredBeats = 0;
+        backoff.spreadOver(heard.spread());
+        if (!listener.isRemovingWriter()) { // The leader repeats its orders.
+          deleter.handle(heard.deletions());
+        }
+        volumes.confirm();
+        if (heard.answersImages()) {
+          runtime.releaseImages(
+              Set.copyOf(heard.unneededImages()),
+              Set.copyOf(heard.abandonedImages()),
+              Set.copyOf(heard.supersededImages()));
+        }
+        if (heard.assignments() > expectedSequence) {
+          lost(connection, missing(heard.assignments()));
+        } else {
+          planBeat(heard.next());
+          fencing.resume();
+        }
       }
-      volumes.confirm();
-      if (heard.answersImages()) {
-        runtime.releaseImages(
-            Set.copyOf(heard.unneededImages()),
-            Set.copyOf(heard.abandonedImages()),
-            Set.copyOf(heard.supersededImages()));
+      case ToNode.ReportHeard heard when heard.session() == session ->
+          listener.reportAcknowledged(heard.sequence());
+      case ToNode.StreamPart part when part.session() == session -> listener.streamPart(part);
+      case ToNode.Assignments assignments when assignments.session() == session ->
+          assigned(assignments);
+      case ToNode.HeartbeatHeard _,
+          ToNode.ReportHeard _,
+          ToNode.Assignments _,
+          ToNode.StreamPart _ -> {
+        // The message belongs to an earlier session.
       }
-      if (heard.assignments() > expectedSequence) {
-        lost(connection, missing(heard.assignments()));
-      } else {
-        planBeat(heard.next());
-        fencing.resume();
-      }
-    } else if (message instanceof ToNode.ReportHeard heard && heard.session() == session) {
-      listener.reportAcknowledged(heard.sequence());
-    } else if (message instanceof ToNode.StreamPart part && part.session() == session) {
-      listener.streamPart(part);
-    } else if (message instanceof ToNode.Assignments assignments
-        && assignments.session() == session) {
-      assigned(assignments);
     }
   }
 

@@ -163,20 +163,23 @@ final class TaskStreams {
   }
 
   private void meter(long id, UsageRequest request) {
-    if (request instanceof UsageRequest.Measure measure) {
-      meter.measure(
-          measure.tasks(),
-          measured -> {
-            send(id, measured);
-            send(id, new End(new Outcome.Done()));
-          });
-    } else if (request instanceof UsageRequest.Remember remember) {
-      meter.remember(remember.totals());
-      send(id, new End(new Outcome.Done()));
-    } else {
-      send(
-          id,
-          new End(new Outcome.Failed(Cause.REFUSED, "only a manager can report the total usage")));
+    switch (request) {
+      case UsageRequest.Measure measure ->
+          meter.measure(
+              measure.tasks(),
+              measured -> {
+                send(id, measured);
+                send(id, new End(new Outcome.Done()));
+              });
+      case UsageRequest.Remember remember -> {
+        meter.remember(remember.totals());
+        send(id, new End(new Outcome.Done()));
+      }
+      case UsageRequest.Sum _ ->
+          send(
+              id,
+              new End(
+                  new Outcome.Failed(Cause.REFUSED, "only a manager can report the total usage")));
     }
   }
 

@@ -85,10 +85,11 @@ final class TaskTemplates implements Template.Values {
     Map<String, String> variables = new TreeMap<>();
     for (GenericResource resource : assigned) {
       String name = RESOURCE + resource.kind().toUpperCase(Locale.ROOT);
-      if (resource instanceof GenericResource.Named named) {
-        variables.merge(name, named.value(), (before, next) -> before + "," + next);
-      } else if (resource instanceof GenericResource.Discrete discrete) {
-        variables.put(name, Long.toString(discrete.count()));
+      switch (resource) {
+        case GenericResource.Named named ->
+            variables.merge(name, named.value(), (before, next) -> before + "," + next);
+        case GenericResource.Discrete discrete ->
+            variables.put(name, Long.toString(discrete.count()));
       }
     }
     return variables;

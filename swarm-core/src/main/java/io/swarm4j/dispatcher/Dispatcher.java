@@ -145,18 +145,23 @@ public final class Dispatcher implements Reconciler {
    */
   public NodeStreams streams() {
     return (node, request, credit, receiver) -> {
-      if (request instanceof TaskRequest.Connect connect) {
-        return connections.open(node, connect, credit, receiver);
-      } else if (request instanceof TaskRequest.Meter meter
-          && meter.request() instanceof UsageRequest.Sum query) {
-        loop.execute(() -> sum(query, receiver));
-        return _ -> {};
-      } else if (request instanceof TaskRequest.Transfer(FileRequest.Stage stage)) {
-        return mover.stage(node, stage, receiver);
-      } else if (request instanceof TaskRequest.Transfer) {
-        return transfers.open(node, request, credit, receiver);
-      }
-      return streams.open(node, request, credit, receiver);
+      return switch (request) {
+        case TaskRequest.Connect connect -> connections.open(node, connect, credit, receiver);
+        case TaskRequest.Meter meter when meter.request() instanceof UsageRequest.Sum query -> {
+          loop.execute(() -> sum(query, receiver));
+          yield _ -> {};
+        }
+        case TaskRequest.Transfer(FileRequest.Stage stage) -> mover.stage(node, stage, receiver);
+        case TaskRequest.Transfer _ -> transfers.open(node, request, credit, receiver);
+        case TaskRequest.ReadLogs _,
+            TaskRequest.Exec _,
+            TaskRequest.Attach _,
+            TaskRequest.Stop _,
+            TaskRequest.Signal _,
+            TaskRequest.CheckPorts _,
+            TaskRequest.Meter _ ->
+            streams.open(node, request, credit, receiver);
+      };
     };
   }
 
@@ -224,22 +229,40 @@ public final class Dispatcher implements Reconciler {
   }
 
   private void handle(Peer peer, ToManager message) {
+    switch (message) {
+      case ToManager.Register register -> register(peer, register);
+      case ToManager.Unfit unfit -> unfit(peer, unfit);
+      case ToManager.Heartbeat beat ->
+          inSession(
+              peer,
+              session -> {
+                clocks.add(session.node, beat.clock());
+                liveness.answer(session, beat);
+              });
+      case ToManager.Report report ->
+          inSession(
+              peer,
+              session -> {
+                session.lastContact = MonotonicTime.now(loop);
+                report(session, report);
+              });
+      case ToManager.Goodbye(_, String why) ->
+          inSession(
+              peer,
+              session ->
+                  liveness.disconnected(session, why.isEmpty() ? NodeLiveness.SEEKING : why));
+      case ToManager.StreamPart _ -> {
+        // Stream data bypasses the loop, and never arrives here.
+      }
+    }
+  }
+
+  private void inSession(Peer peer, Consumer<Session> action) {
     Session session = peer.session;
-    if (message instanceof ToManager.Register register) {
-      register(peer, register);
-    } else if (message instanceof ToManager.Unfit unfit) {
-      unfit(peer, unfit);
-    } else if (session == null || !sessions.isOpen(session)) {
+    if (session == null || !sessions.isOpen(session)) {
       peer.out.accept(new ToNode.Refused("session invalid"));
-    } else if (message instanceof ToManager.Heartbeat beat) {
-      clocks.add(session.node, beat.clock());
-      liveness.answer(session, beat);
-    } else if (message instanceof ToManager.Report report) {
-      session.lastContact = MonotonicTime.now(loop);
-      report(session, report);
-    } else if (message instanceof ToManager.Goodbye goodbye) {
-      liveness.disconnected(
-          session, goodbye.why().isEmpty() ? NodeLiveness.SEEKING : goodbye.why());
+    } else {
+      action.accept(session);
     }
   }
 

@@ -1,9 +1,17 @@
 package io.swarm4j.event;
 
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Config;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.RecordText;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
@@ -128,28 +136,40 @@ public sealed interface SwarmEvent {
     Instant at = commit.at();
     StoreObject before = change.before();
     StoreObject after = change.after();
-    if (change.latest() instanceof Task task) {
-      if (before instanceof Task old && after != null) {
-        return new TaskChanged(revision, at, old, task);
+    switch (change.latest()) {
+      case Task task -> {
+        if (before instanceof Task old && after != null) {
+          return new TaskChanged(revision, at, old, task);
+        }
+        return after == null
+            ? new TaskDeleted(revision, at, task)
+            : new TaskCreated(revision, at, task);
       }
-      return after == null
-          ? new TaskDeleted(revision, at, task)
-          : new TaskCreated(revision, at, task);
-    } else if (change.latest() instanceof Service service) {
-      boolean wasThere = before instanceof Service old && !old.isRemoved();
-      if (before == null) {
-        return new ServiceCreated(revision, at, service);
-      } else if (wasThere && (after == null || service.isRemoved())) {
-        return new ServiceRemoved(revision, at, service);
+      case Service service -> {
+        boolean wasThere = before instanceof Service old && !old.isRemoved();
+        if (before == null) {
+          return new ServiceCreated(revision, at, service);
+        } else if (wasThere && (after == null || service.isRemoved())) {
+          return new ServiceRemoved(revision, at, service);
+        }
+        return new ServiceChanged(revision, at, (Service) before, service);
       }
-      return new ServiceChanged(revision, at, (Service) before, service);
-    } else if (change.latest() instanceof Node node) {
-      if (before instanceof Node old && after != null) {
-        return new NodeChanged(revision, at, old, node);
+      case Node node -> {
+        if (before instanceof Node old && after != null) {
+          return new NodeChanged(revision, at, old, node);
+        }
+        return after == null
+            ? new NodeRemoved(revision, at, node)
+            : new NodeJoined(revision, at, node);
       }
-      return after == null
-          ? new NodeRemoved(revision, at, node)
-          : new NodeJoined(revision, at, node);
+      case Cluster _,
+          Config _,
+          Network _,
+          Scope _,
+          Secret _,
+          StoredRecord _,
+          UsageAccount _,
+          Volume _ -> {}
     }
     return new ObjectChanged(revision, at, before, after);
   }

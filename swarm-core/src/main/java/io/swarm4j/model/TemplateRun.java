@@ -187,15 +187,15 @@ final class TemplateRun {
   }
 
   private Object value(Term term) {
-    Object value;
-    if (term instanceof Literal literal) {
-      value = literal.value();
-    } else if (term instanceof Reference reference) {
-      String name = reference.variable();
-      value = field(Objects.requireNonNull(scopeOf(name).get(name)), reference.path());
-    } else {
-      value = apply((Application) term);
-    }
+    Object value =
+        switch (term) {
+          case Literal literal -> literal.value();
+          case Reference reference -> {
+            String name = reference.variable();
+            yield field(Objects.requireNonNull(scopeOf(name).get(name)), reference.path());
+          }
+          case Application call -> apply(call);
+        };
     spend(value instanceof Group ? 0 : TemplateFunctions.text(value).length());
     return value;
   }

@@ -1,13 +1,21 @@
 package io.swarm4j.orchestrator;
 
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Config;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.orchestrator.internal.Capacity;
@@ -93,14 +101,24 @@ public final class ServiceOrchestrator implements Reconciler {
     boolean servicesChanged = false;
     for (Change change : changes) {
       jobs.follow(change);
-      if (change.latest() instanceof Task) {
-        taskChanged((Task) change.before(), (Task) change.after(), tx);
-      } else if (change.latest() instanceof Service service) {
-        servicesChanged = true;
-        serviceChanged((Service) change.before(), service, change.after() == null);
-      } else if (change.latest() instanceof Node node) {
-        drains.follow(tx, node.id());
-        nodeChanged((Node) change.before(), node, change.after() == null, tx);
+      switch (change.latest()) {
+        case Task _ -> taskChanged((Task) change.before(), (Task) change.after(), tx);
+        case Service service -> {
+          servicesChanged = true;
+          serviceChanged((Service) change.before(), service, change.after() == null);
+        }
+        case Node node -> {
+          drains.follow(tx, node.id());
+          nodeChanged((Node) change.before(), node, change.after() == null, tx);
+        }
+        case Cluster _,
+            Config _,
+            Network _,
+            Scope _,
+            Secret _,
+            StoredRecord _,
+            UsageAccount _,
+            Volume _ -> {}
       }
     }
     for (ServiceId id : servicesChanged ? limits.update(tx) : List.<ServiceId>of()) {

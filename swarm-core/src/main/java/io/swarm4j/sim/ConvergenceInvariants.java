@@ -1,15 +1,23 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Config;
 import io.swarm4j.model.MovePolicy;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.Volume;
 import io.swarm4j.orchestrator.OutdatedTasks;
 import io.swarm4j.orchestrator.Updater;
 import io.swarm4j.store.Change;
@@ -67,22 +75,33 @@ final class ConvergenceInvariants {
     View view = commit.after();
     Set<ServiceId> touched = new LinkedHashSet<>();
     for (Change change : commit.changes()) {
-      if (change.after() instanceof Task task) {
-        touched.add(task.serviceId());
-        noteStart(view, task);
-        if (change.before() instanceof Task before
-            && before.isDesiredAlive()
-            && before.status().isServing()
-            && !task.isDesiredAlive()) {
-          checkHandover(view, task);
+      switch (change.after()) {
+        case Task task -> {
+          touched.add(task.serviceId());
+          noteStart(view, task);
+          if (change.before() instanceof Task before
+              && before.isDesiredAlive()
+              && before.status().isServing()
+              && !task.isDesiredAlive()) {
+            checkHandover(view, task);
+          }
         }
-      } else if (change.after() instanceof Service service) {
-        touched.add(service.id());
-        if (isCompleted(service) && change.before() instanceof Service old && !isCompleted(old)) {
-          checkUpdate(view, service);
+        case Service service -> {
+          touched.add(service.id());
+          if (isCompleted(service) && change.before() instanceof Service old && !isCompleted(old)) {
+            checkUpdate(view, service);
+          }
         }
-      } else if (change.after() instanceof Node node) {
-        view.tasksOn(node.id()).forEach(task -> touched.add(task.serviceId()));
+        case Node node -> view.tasksOn(node.id()).forEach(task -> touched.add(task.serviceId()));
+        case Cluster _,
+            Config _,
+            Network _,
+            Scope _,
+            Secret _,
+            StoredRecord _,
+            UsageAccount _,
+            Volume _ -> {}
+        case null -> {}
       }
     }
     touched.forEach(id -> checkAwait(view, view.service(id)));

@@ -2,12 +2,19 @@ package io.swarm4j.sim;
 
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Config;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.Volume;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
@@ -164,29 +171,36 @@ final class Supervision {
     StringBuilder line = new StringBuilder(96);
     line.append('r').append(commit.revision()).append(' ');
     State state = change.after() == null ? commit.before() : commit.after();
-    if (change.latest() instanceof Task task) {
-      line.append("task ").append(state.nameOf(task)).append(' ').append(task.id()).append(' ');
-      line.append(task.state()).append('/').append(task.desiredState());
-      Node node = task.nodeId() == null ? null : state.node(task.nodeId());
-      if (node != null) {
-        line.append(" on ").append(node.hostname());
+    switch (change.latest()) {
+      case Task task -> {
+        line.append("task ").append(state.nameOf(task)).append(' ').append(task.id()).append(' ');
+        line.append(task.state()).append('/').append(task.desiredState());
+        Node node = task.nodeId() == null ? null : state.node(task.nodeId());
+        if (node != null) {
+          line.append(" on ").append(node.hostname());
+        }
+        if (task.status().reason() != null) {
+          line.append(": ").append(task.status().reason());
+        }
       }
-      if (task.status().reason() != null) {
-        line.append(": ").append(task.status().reason());
+      case Node node -> {
+        line.append("node ").append(node.hostname()).append(' ').append(node.status().state());
+        line.append(' ')
+            .append(node.spec().availability())
+            .append(' ')
+            .append(node.spec().labels());
       }
-    } else if (change.latest() instanceof Node node) {
-      line.append("node ").append(node.hostname()).append(' ').append(node.status().state());
-      line.append(' ').append(node.spec().availability()).append(' ').append(node.spec().labels());
-    } else if (change.latest() instanceof Service service) {
-      line.append("service ").append(service.name()).append(" version ");
-      line.append(service.specVersion());
-      if (service.updateStatus() != null) {
-        line.append(' ').append(service.updateStatus().state());
+      case Service service -> {
+        line.append("service ").append(service.name()).append(" version ");
+        line.append(service.specVersion());
+        if (service.updateStatus() != null) {
+          line.append(' ').append(service.updateStatus().state());
+        }
       }
-    } else if (change.latest() instanceof Network network) {
-      line.append("network ").append(network.name()).append(' ').append(network.pools());
-    } else {
-      line.append(change.id());
+      case Network network ->
+          line.append("network ").append(network.name()).append(' ').append(network.pools());
+      case Cluster _, Config _, Scope _, Secret _, StoredRecord _, UsageAccount _, Volume _ ->
+          line.append(change.id());
     }
     return line.append(change.after() == null ? " deleted" : "").toString();
   }

@@ -1,14 +1,19 @@
 package io.swarm4j.store;
 
+import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Config;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.Volume;
 import io.swarm4j.store.internal.Footprint;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +34,12 @@ final class Payloads {
    * object.
    */
   static int bytes(StoreObject object) {
-    if (object instanceof Config config) {
-      return config.spec().data().size();
-    } else if (object instanceof StoredRecord record) {
-      return record.value().size();
-    }
-    return object instanceof Secret secret ? secret.spec().data().size() : 0;
+    return switch (object) {
+      case Config config -> config.spec().data().size();
+      case StoredRecord record -> record.value().size();
+      case Secret secret -> secret.spec().data().size();
+      case Cluster _, Network _, Node _, Scope _, Service _, Task _, UsageAccount _, Volume _ -> 0;
+    };
   }
 
   /**
@@ -50,19 +55,23 @@ final class Payloads {
 
   private static long addedBytes(Change change) {
     long bytes = bytes(change.latest());
-    if (change.after() instanceof Service service) {
-      boolean same =
-          change.before() instanceof Service was && Objects.equals(was.spec(), service.spec());
-      return same ? 0 : texts(service.spec());
-    } else if (change.after() instanceof Node node) {
-      boolean same = change.before() instanceof Node was && Objects.equals(was.spec(), node.spec());
-      return same ? 0 : length(node.spec().labels());
-    } else if (change.after() instanceof Network network) {
-      return length(network.spec().labels());
-    } else if (change.after() instanceof Secret secret) {
-      return bytes + length(secret.spec().labels());
-    }
-    return change.after() instanceof Config config ? bytes + length(config.spec().labels()) : bytes;
+    return switch (change.after()) {
+      case Service service -> {
+        boolean same =
+            change.before() instanceof Service was && Objects.equals(was.spec(), service.spec());
+        yield same ? 0 : texts(service.spec());
+      }
+      case Node node -> {
+        boolean same =
+            change.before() instanceof Node was && Objects.equals(was.spec(), node.spec());
+        yield same ? 0 : length(node.spec().labels());
+      }
+      case Network network -> length(network.spec().labels());
+      case Secret secret -> bytes + length(secret.spec().labels());
+      case Config config -> bytes + length(config.spec().labels());
+      case Cluster _, Scope _, StoredRecord _, Task _, UsageAccount _, Volume _ -> bytes;
+      case null -> bytes;
+    };
   }
 
   private static long texts(ServiceSpec spec) {

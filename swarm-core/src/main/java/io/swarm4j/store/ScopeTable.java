@@ -1,12 +1,20 @@
 package io.swarm4j.store;
 
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Config;
 import io.swarm4j.model.Id;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.Volume;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -49,16 +57,28 @@ record ScopeTable(
   /** Returns the table that results from a change of an object of any kind. */
   ScopeTable after(Change change) {
     StoreObject object = change.latest();
-    if (object instanceof Task) {
-      return this;
-    } else if (object instanceof Scope scope) {
-      return change.after() == null
-          ? new ScopeTable(
-              byId.remove(scope.id()), byName.remove(scope.name()), members, publishers)
-          : new ScopeTable(
-              byId.put(scope.id(), scope), byName.put(scope.name(), scope), members, publishers);
-    }
-    return object instanceof Service ? withMember(change).withPorts(change) : withMember(change);
+    return switch (object) {
+      case Task _ -> this;
+      case Scope scope ->
+          change.after() == null
+              ? new ScopeTable(
+                  byId.remove(scope.id()), byName.remove(scope.name()), members, publishers)
+              : new ScopeTable(
+                  byId.put(scope.id(), scope),
+                  byName.put(scope.name(), scope),
+                  members,
+                  publishers);
+      case Service _ -> withMember(change).withPorts(change);
+      case Cluster _,
+          Config _,
+          Network _,
+          Node _,
+          Secret _,
+          StoredRecord _,
+          UsageAccount _,
+          Volume _ ->
+          withMember(change);
+    };
   }
 
   private ScopeTable withMember(Change change) {

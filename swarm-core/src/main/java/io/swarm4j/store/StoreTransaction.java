@@ -3,16 +3,23 @@ package io.swarm4j.store;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterId;
+import io.swarm4j.model.Config;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Internal;
 import io.swarm4j.model.Meta;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.RecordId;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.Volume;
 import io.swarm4j.store.history.Chronicle;
 import io.swarm4j.store.history.Noted;
 import io.swarm4j.store.internal.EntrySize;
@@ -316,34 +323,47 @@ public final class StoreTransaction extends StateReader implements Transaction {
    * Decoding creates a separate copy of each part, even where the leader's objects share it.
    */
   private StoreObject sharingParts(StoreObject decoded, @Nullable StoreObject before) {
-    if (decoded instanceof Service service && before instanceof Service earlier) {
-      return service.sharingSpecsOf(earlier);
-    } else if (decoded instanceof Task task && task.nodeId() == null) {
-      // The tasks that one turn creates are alike, and a mistyped number can create very many.
-      return new Task(
-          task.id(),
-          shared(task.meta()),
-          shared(task.serviceId()),
-          task.specVersion(),
-          task.slot(),
-          null,
-          task.desiredState(),
-          shared(task.status()),
-          task.attachments(),
-          task.assigned(),
-          task.iteration(),
-          task.generation(),
-          task.takeover());
-    } else if (decoded instanceof StoredRecord record) {
-      Meta usual = before == null ? newMeta.in(record.scope()) : updated(before.meta());
-      return new StoredRecord(
-          before instanceof StoredRecord earlier ? earlier.id() : record.id(),
-          usual.equals(record.meta()) ? usual : record.meta(),
-          record.kind().intern(),
-          record.name(),
-          record.value());
-    }
-    return decoded;
+    return switch (decoded) {
+      case Service service when before instanceof Service earlier ->
+          service.sharingSpecsOf(earlier);
+      case Task task when task.nodeId() == null -> {
+        // The tasks that one turn creates are alike, and a mistyped number can create very many.
+        yield new Task(
+            task.id(),
+            shared(task.meta()),
+            shared(task.serviceId()),
+            task.specVersion(),
+            task.slot(),
+            null,
+            task.desiredState(),
+            shared(task.status()),
+            task.attachments(),
+            task.assigned(),
+            task.iteration(),
+            task.generation(),
+            task.takeover());
+      }
+      case StoredRecord record -> {
+        Meta usual = before == null ? newMeta.in(record.scope()) : updated(before.meta());
+        yield new StoredRecord(
+            before instanceof StoredRecord earlier ? earlier.id() : record.id(),
+            usual.equals(record.meta()) ? usual : record.meta(),
+            record.kind().intern(),
+            record.name(),
+            record.value());
+      }
+      case Cluster _,
+          Config _,
+          Network _,
+          Node _,
+          Scope _,
+          Secret _,
+          Service _,
+          Task _,
+          UsageAccount _,
+          Volume _ ->
+          decoded;
+    };
   }
 
   @SuppressWarnings("unchecked") // Equal values have the same class.

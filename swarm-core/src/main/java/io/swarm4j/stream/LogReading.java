@@ -271,18 +271,25 @@ final class LogReading implements LogSubscription, HeapUse {
     if (closed || !feed.isOpen()) {
       return;
     }
-    if (part instanceof FromTask.Lines lines) {
-      if (lines.afterLoss()) {
-        feed.lost();
-        reportLossLater(feed);
+    switch (part) {
+      case FromTask.Lines lines -> {
+        if (lines.afterLoss()) {
+          feed.lost();
+          reportLossLater(feed);
+        }
+        feed.lines(lines.lines(), loop.now(), next -> reportLoss(feed, next));
       }
-      feed.lines(lines.lines(), loop.now(), next -> reportLoss(feed, next));
-    } else if (part instanceof FromTask.CaughtUp) {
-      if (query.follow()) {
-        feed.caughtUp();
+      case FromTask.CaughtUp _ -> {
+        if (query.follow()) {
+          feed.caughtUp();
+        }
       }
-    } else if (part instanceof FromTask.End end) {
-      ended(feed, end.outcome());
+      case FromTask.End end -> ended(feed, end.outcome());
+      case FromTask.Output _,
+          FromTask.InputCredit _,
+          FromTask.Connected _,
+          FromTask.Measured _,
+          FromTask.Summed _ -> {}
     }
     pumpSoon();
   }

@@ -183,20 +183,20 @@ final class RemoteInteraction implements InterruptibleCommand, Consumer<FromTask
   private void end(Outcome outcome) {
     boolean cutShort = outcome instanceof Outcome.Exited && requiresInput() && !hasTakenAllInput();
     inputEnded = true;
-    if (outcome instanceof Outcome.Exited exited) {
-      if (cutShort) {
-        exit.completeExceptionally(
-            new UnavailableException(
-                "the command has exited with code "
-                    + exited.code()
-                    + " before all its input was sent; if it may stop reading, call ExecStreams.allowingUnreadInput()"));
-      } else {
-        exit.complete(exited.code());
+    switch (outcome) {
+      case Outcome.Exited exited -> {
+        if (cutShort) {
+          exit.completeExceptionally(
+              new UnavailableException(
+                  "the command has exited with code "
+                      + exited.code()
+                      + " before all its input was sent; if it may stop reading, call ExecStreams.allowingUnreadInput()"));
+        } else {
+          exit.complete(exited.code());
+        }
       }
-    } else if (outcome instanceof Outcome.Failed failed) {
-      exit.completeExceptionally(failed.toException());
-    } else {
-      exit.complete(0);
+      case Outcome.Failed failed -> exit.completeExceptionally(failed.toException());
+      case Outcome.Done _, Outcome.Transferred _ -> exit.complete(0);
     }
   }
 

@@ -198,38 +198,42 @@ final class RatisSettings {
       ServerInterceptor... interceptors) {
     RaftTransport transport = options.transport();
     Parameters parameters = new Parameters();
-    if (transport instanceof RaftTransport.InJvm inJvm) {
-      parameters.put(JvmRpcType.NETWORK, inJvm.network().registry(), JvmServers.class);
-      parameters.put(
-          JvmRpcType.THREADS,
-          options.time().newThreads("swarm-raft-" + options.id()),
-          ThreadFactory.class);
-    } else if (transport instanceof RaftTransport.Tcp tcp) {
-      parameters.put(Appenders.PARAMETER, appenders, Appenders.class);
-      RaftTls tls = tcp.tls();
-      GrpcServices.Customizer authenticator = (builder, _) -> builder;
-      if (tls != null) {
-        GrpcConfigKeys.TLS.setConf(
-            parameters,
-            TlsProvider.configure(GrpcTlsConfig.newBuilder())
-                .setKeyManager(tls.keys())
-                .setTrustManager(tls.trust())
-                .setMutualTls(true)
-                .build());
-        authenticator = new PeerAuthenticator(tls);
+    switch (transport) {
+      case RaftTransport.InJvm inJvm -> {
+        parameters.put(JvmRpcType.NETWORK, inJvm.network().registry(), JvmServers.class);
+        parameters.put(
+            JvmRpcType.THREADS,
+            options.time().newThreads("swarm-raft-" + options.id()),
+            ThreadFactory.class);
       }
-      GrpcServices.Customizer outer = authenticator;
-      GrpcConfigKeys.Server.setServicesCustomizer(
-          parameters,
-          (builder, types) -> {
-            // The first interceptors run last, so they see only authenticated managers.
-            NettyServerBuilder server =
-                outer.customize(builder.intercept(leaders).intercept(votes), types);
-            server.addTransportFilter(connections);
-            List.of(interceptors).forEach(server::intercept);
-            // The last interceptor runs first. An authority with a port is an address, not an id.
-            return server.intercept(new AddresseeCheck(options.id(), name -> !name.contains(":")));
-          });
+      case RaftTransport.Tcp tcp -> {
+        parameters.put(Appenders.PARAMETER, appenders, Appenders.class);
+        RaftTls tls = tcp.tls();
+        GrpcServices.Customizer authenticator = (builder, _) -> builder;
+        if (tls != null) {
+          GrpcConfigKeys.TLS.setConf(
+              parameters,
+              TlsProvider.configure(GrpcTlsConfig.newBuilder())
+                  .setKeyManager(tls.keys())
+                  .setTrustManager(tls.trust())
+                  .setMutualTls(true)
+                  .build());
+          authenticator = new PeerAuthenticator(tls);
+        }
+        GrpcServices.Customizer outer = authenticator;
+        GrpcConfigKeys.Server.setServicesCustomizer(
+            parameters,
+            (builder, types) -> {
+              // The first interceptors run last, so they see only authenticated managers.
+              NettyServerBuilder server =
+                  outer.customize(builder.intercept(leaders).intercept(votes), types);
+              server.addTransportFilter(connections);
+              List.of(interceptors).forEach(server::intercept);
+              // The last interceptor runs first. An authority with a port is an address, not an id.
+              return server.intercept(
+                  new AddresseeCheck(options.id(), name -> !name.contains(":")));
+            });
+      }
     }
     return parameters;
   }

@@ -1,16 +1,24 @@
 package io.swarm4j.scheduler;
 
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Config;
 import io.swarm4j.model.GenericResource;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Placement.SpreadPreference;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
@@ -172,25 +180,36 @@ final class ClusterModel {
   /** Updates the model for one change of a task, node or service. */
   void apply(Change change, State state) {
     StoreObject latest = change.latest();
-    if (latest instanceof Task) {
-      taskChanged((Task) change.before(), (Task) change.after(), state);
-    } else if (latest instanceof Node node) {
-      int slot = change.after() == null ? nodes.remove(node.id()) : nodes.put(node);
-      if (slot >= 0) {
-        listener.eased(slot);
-        freeIfUnused(slot);
-      }
-      if (nodes.images.update(node.id(), (Node) change.after())) {
-        reconsiderAll();
-      }
-    } else if (latest instanceof Service service && change.after() == null) {
-      ServiceUsage usage = services.get(service.id());
-      if (usage != null) {
-        for (TaskGroup group : List.copyOf(usage.groups)) {
-          group.failures = null;
-          dropIfUnused(group);
+    switch (latest) {
+      case Task _ -> taskChanged((Task) change.before(), (Task) change.after(), state);
+      case Node node -> {
+        int slot = change.after() == null ? nodes.remove(node.id()) : nodes.put(node);
+        if (slot >= 0) {
+          listener.eased(slot);
+          freeIfUnused(slot);
+        }
+        if (nodes.images.update(node.id(), (Node) change.after())) {
+          reconsiderAll();
         }
       }
+      case Service service when change.after() == null -> {
+        ServiceUsage usage = services.get(service.id());
+        if (usage != null) {
+          for (TaskGroup group : List.copyOf(usage.groups)) {
+            group.failures = null;
+            dropIfUnused(group);
+          }
+        }
+      }
+      case Cluster _,
+          Config _,
+          Network _,
+          Scope _,
+          Secret _,
+          Service _,
+          StoredRecord _,
+          UsageAccount _,
+          Volume _ -> {}
     }
   }
 

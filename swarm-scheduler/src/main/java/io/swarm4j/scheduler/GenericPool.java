@@ -72,10 +72,9 @@ final class GenericPool {
     }
     for (GenericResource resource : resources) {
       Kind kind = kind(resource.kind());
-      if (resource instanceof Discrete discrete) {
-        kind.count += discrete.count();
-      } else if (resource instanceof Named named) {
-        kind.names.add(named.value());
+      switch (resource) {
+        case Discrete discrete -> kind.count += discrete.count();
+        case Named named -> kind.names.add(named.value());
       }
     }
   }
@@ -120,10 +119,9 @@ final class GenericPool {
   void hold(List<GenericResource> assigned) {
     for (GenericResource one : assigned) {
       Kind kind = kind(one.kind());
-      if (one instanceof Discrete discrete) {
-        kind.held += discrete.count();
-      } else if (one instanceof Named named) {
-        kind.heldNames.merge(named.value(), 1, Integer::sum);
+      switch (one) {
+        case Discrete discrete -> kind.held += discrete.count();
+        case Named named -> kind.heldNames.merge(named.value(), 1, Integer::sum);
       }
     }
   }
@@ -131,11 +129,11 @@ final class GenericPool {
   void release(List<GenericResource> assigned) {
     for (GenericResource one : assigned) {
       Kind kind = kind(one.kind());
-      if (one instanceof Discrete discrete) {
-        kind.held -= discrete.count();
-      } else if (one instanceof Named named) {
-        kind.heldNames.computeIfPresent(
-            named.value(), (_, uses) -> uses == 1 ? null : Integer.valueOf(uses - 1));
+      switch (one) {
+        case Discrete discrete -> kind.held -= discrete.count();
+        case Named named ->
+            kind.heldNames.computeIfPresent(
+                named.value(), (_, uses) -> uses == 1 ? null : Integer.valueOf(uses - 1));
       }
     }
   }

@@ -69,19 +69,21 @@ final class ProbeCommandCheck {
   }
 
   private void check(String where, Probe probe) {
-    if (probe instanceof Probe.Exec exec) {
-      command(where, exec.command().getFirst());
-    } else if (probe instanceof Probe.Shell shell) {
-      Matcher line = FIRST_WORD.matcher(shell.line());
-      if (line.matches() && !SHELL_WORDS.contains(line.group("word"))) {
-        command(where, line.group("word"));
+    switch (probe) {
+      case Probe.Exec exec -> command(where, exec.command().getFirst());
+      case Probe.Shell shell -> {
+        Matcher line = FIRST_WORD.matcher(shell.line());
+        if (line.matches() && !SHELL_WORDS.contains(line.group("word"))) {
+          command(where, line.group("word"));
+        }
       }
-    } else if (probe instanceof Probe.Callback callback && !callbacks.contains(callback.name())) {
-      add(
-          where + ".name",
-          callback.name(),
-          "a health callback that is registered with the node's runtime, which has "
-              + new TreeSet<>(callbacks));
+      case Probe.Callback callback when !callbacks.contains(callback.name()) ->
+          add(
+              where + ".name",
+              callback.name(),
+              "a health callback that is registered with the node's runtime, which has "
+                  + new TreeSet<>(callbacks));
+      case Probe.Disabled _, Probe.Http _, Probe.Tcp _, Probe.Callback _ -> {}
     }
   }
 

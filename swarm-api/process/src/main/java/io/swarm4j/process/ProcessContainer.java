@@ -561,20 +561,21 @@ final class ProcessContainer extends SteppedContainer
   }
 
   private Callable<ProbeResult> probing(TaskLauncher plan, Probe probe, Duration timeout) {
-    if (probe instanceof Probe.Http http) {
-      InetSocketAddress own = plan.own(http.port());
-      return () -> NetProbe.http(own.getAddress(), own.getPort(), http.path(), timeout);
-    } else if (probe instanceof Probe.Tcp tcp) {
-      InetSocketAddress own = plan.own(tcp.port());
-      return () -> NetProbe.tcp(own.getAddress(), own.getPort(), timeout);
-    } else if (probe instanceof Probe.Exec exec) {
-      return () -> beside(plan).probe(exec.command(), extension::redact);
-    } else if (probe instanceof Probe.Shell shell) {
-      return () -> beside(plan).probe(List.of("/bin/sh", "-c", shell.line()), extension::redact);
-    } else if (probe instanceof Probe.Callback callback) {
-      return () -> callback(callback.name());
-    }
-    return () -> new ProbeResult(true, 0, "");
+    return switch (probe) {
+      case Probe.Http http -> {
+        InetSocketAddress own = plan.own(http.port());
+        yield () -> NetProbe.http(own.getAddress(), own.getPort(), http.path(), timeout);
+      }
+      case Probe.Tcp tcp -> {
+        InetSocketAddress own = plan.own(tcp.port());
+        yield () -> NetProbe.tcp(own.getAddress(), own.getPort(), timeout);
+      }
+      case Probe.Exec exec -> () -> beside(plan).probe(exec.command(), extension::redact);
+      case Probe.Shell shell ->
+          () -> beside(plan).probe(List.of("/bin/sh", "-c", shell.line()), extension::redact);
+      case Probe.Callback callback -> () -> callback(callback.name());
+      case Probe.Disabled _ -> () -> new ProbeResult(true, 0, "");
+    };
   }
 
   private SideProcess beside(TaskLauncher plan) {

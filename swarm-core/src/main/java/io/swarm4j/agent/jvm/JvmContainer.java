@@ -433,20 +433,20 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder, O
   }
 
   private Callable<ProbeResult> probing(LiveTask task, Probe probe, Duration timeout) {
-    if (probe instanceof Probe.Http http) {
-      InetSocketAddress own = TaskAddresses.own(context, http.port());
-      return () -> NetProbe.http(own.getAddress(), own.getPort(), http.path(), timeout);
-    } else if (probe instanceof Probe.Tcp tcp) {
-      InetSocketAddress own = TaskAddresses.own(context, tcp.port());
-      return () -> NetProbe.tcp(own.getAddress(), own.getPort(), timeout);
-    } else if (probe instanceof Probe.Exec exec) {
-      return () -> command(task, exec.command());
-    } else if (probe instanceof Probe.Shell shell) {
-      return () -> command(task, List.of("sh", "-c", shell.line()));
-    } else if (probe instanceof Probe.Callback callback) {
-      return () -> callback(task, callback.name());
-    }
-    return () -> new ProbeResult(true, 0, "");
+    return switch (probe) {
+      case Probe.Http http -> {
+        InetSocketAddress own = TaskAddresses.own(context, http.port());
+        yield () -> NetProbe.http(own.getAddress(), own.getPort(), http.path(), timeout);
+      }
+      case Probe.Tcp tcp -> {
+        InetSocketAddress own = TaskAddresses.own(context, tcp.port());
+        yield () -> NetProbe.tcp(own.getAddress(), own.getPort(), timeout);
+      }
+      case Probe.Exec exec -> () -> command(task, exec.command());
+      case Probe.Shell shell -> () -> command(task, List.of("sh", "-c", shell.line()));
+      case Probe.Callback callback -> () -> callback(task, callback.name());
+      case Probe.Disabled _ -> () -> new ProbeResult(true, 0, "");
+    };
   }
 
   private ProbeResult command(LiveTask task, List<String> command) throws Exception {

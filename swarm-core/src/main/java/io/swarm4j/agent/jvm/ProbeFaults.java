@@ -37,12 +37,11 @@ final class ProbeFaults {
 
   private void check(String path, Probe probe) {
     Set<String> commands = entry.commands().keySet();
-    if (probe instanceof Probe.Exec exec) {
-      command(path, JvmShell.firstUnknown(exec.command(), commands));
-    } else if (probe instanceof Probe.Shell shell) {
-      command(path, JvmShell.firstUnknown(shell.line(), commands));
-    } else if (probe instanceof Probe.Callback callback) {
-      callback(path, callback.name());
+    switch (probe) {
+      case Probe.Exec exec -> command(path, JvmShell.firstUnknown(exec.command(), commands));
+      case Probe.Shell shell -> command(path, JvmShell.firstUnknown(shell.line(), commands));
+      case Probe.Callback callback -> callback(path, callback.name());
+      case Probe.Disabled _, Probe.Http _, Probe.Tcp _ -> {}
     }
   }
 

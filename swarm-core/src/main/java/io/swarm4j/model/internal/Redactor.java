@@ -318,14 +318,30 @@ public final class Redactor {
    */
   static TaskStatus withTexts(TaskStatus status, UnaryOperator<String> change) {
     Reason reason = status.reason();
-    if (reason instanceof Reason.StartFailed failed) {
-      reason = new Reason.StartFailed(change.apply(failed.detail()));
-    } else if (reason instanceof Reason.Image image) {
-      reason = new Reason.Image(image.image(), change.apply(image.detail()));
-    } else if (reason instanceof Reason.Unhealthy unhealthy) {
-      reason = new Reason.Unhealthy(unhealthy.failures(), change.apply(unhealthy.detail()));
-    } else if (reason instanceof Reason.Stopped stopped) {
-      reason = new Reason.Stopped(change.apply(stopped.cause()));
+    switch (reason) {
+      case Reason.StartFailed failed ->
+          reason = new Reason.StartFailed(change.apply(failed.detail()));
+      case Reason.Image image ->
+          reason = new Reason.Image(image.image(), change.apply(image.detail()));
+      case Reason.Unhealthy unhealthy ->
+          reason = new Reason.Unhealthy(unhealthy.failures(), change.apply(unhealthy.detail()));
+      case Reason.Stopped stopped -> reason = new Reason.Stopped(change.apply(stopped.cause()));
+      case Reason.InProgress _,
+          Reason.Allocation _,
+          Reason.NoSuitableNode _,
+          Reason.Waiting _,
+          Reason.RestartDelay _,
+          Reason.CrashLoop _,
+          Reason.AwaitingPredecessor _,
+          Reason.AwaitingStorage _,
+          Reason.AwaitingVolume _,
+          Reason.AwaitingHealth _,
+          Reason.Exited _,
+          Reason.NodeLost _,
+          Reason.ConstraintViolated _,
+          Reason.Quota _,
+          Reason.ForeignPlatform _ -> {}
+      case null -> {}
     }
     return status.because(reason, change.apply(status.err())).withMarks(status.marks());
   }

@@ -2,14 +2,19 @@ package io.swarm4j.store.internal;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Config;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.Volume;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.View;
 import java.util.List;
@@ -56,31 +61,40 @@ public record StateDigest(long revision, long sum) {
   }
 
   private static byte[] content(StoreObject object) {
-    if (object instanceof StoredRecord record) {
-      return record.value().bytes();
-    } else if (object instanceof Secret secret) {
-      return secret.spec().data().bytes();
-    } else if (object instanceof Config config) {
-      return config.spec().data().bytes();
-    }
-    // ASCII makes half a surrogate pair equal to the character that replaces it in the log.
-    return fields(object).getBytes(US_ASCII);
+    return switch (object) {
+      case StoredRecord record -> record.value().bytes();
+      case Secret secret -> secret.spec().data().bytes();
+      case Config config -> config.spec().data().bytes();
+      // ASCII makes half a surrogate pair equal to the character that replaces it in the log.
+      case Cluster _, Network _, Node _, Scope _, Service _, Task _, UsageAccount _, Volume _ ->
+          fields(object).getBytes(US_ASCII);
+    };
   }
 
   private static String fields(StoreObject object) {
-    if (object instanceof Service service) {
-      return service.name()
-          + " "
-          + service.specVersion()
-          + " "
-          + service.spec().task().container().image()
-          + (service.spec().mode() instanceof ServiceMode.Replicated mode
-              ? " " + mode.replicas()
-              : "");
-    } else if (object instanceof Task task) {
-      return task.nodeId() + " " + task.state().name() + " " + task.desiredState().name();
-    }
-    return object instanceof Node node ? node.role().name() : "";
+    return switch (object) {
+      case Service service ->
+          service.name()
+              + " "
+              + service.specVersion()
+              + " "
+              + service.spec().task().container().image()
+              + (service.spec().mode() instanceof ServiceMode.Replicated mode
+                  ? " " + mode.replicas()
+                  : "");
+      case Task task ->
+          task.nodeId() + " " + task.state().name() + " " + task.desiredState().name();
+      case Node node -> node.role().name();
+      case Cluster _,
+          Config _,
+          Network _,
+          Scope _,
+          Secret _,
+          StoredRecord _,
+          UsageAccount _,
+          Volume _ ->
+          "";
+    };
   }
 
   /** Spreads each bit of the value over the result, with the finalizer of SplitMix64. */

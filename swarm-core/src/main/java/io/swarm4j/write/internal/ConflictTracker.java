@@ -10,7 +10,11 @@ import io.swarm4j.model.Scope;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageAccount;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.Volume;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
@@ -167,14 +171,13 @@ final class ConflictTracker {
   }
 
   private static Map<String, String> labels(StoreObject object) {
-    if (object instanceof Service service) {
-      return service.spec().labels();
-    } else if (object instanceof Network network) {
-      return network.spec().labels();
-    } else if (object instanceof Secret secret) {
-      return secret.spec().labels();
-    }
-    return object instanceof Config config ? config.spec().labels() : Map.of();
+    return switch (object) {
+      case Service service -> service.spec().labels();
+      case Network network -> network.spec().labels();
+      case Secret secret -> secret.spec().labels();
+      case Config config -> config.spec().labels();
+      case Cluster _, Node _, Scope _, StoredRecord _, Task _, UsageAccount _, Volume _ -> Map.of();
+    };
   }
 
   private static List<String> areas(Change change) {
@@ -184,14 +187,21 @@ final class ConflictTracker {
   }
 
   private static List<String> areas(StoreObject object) {
-    if (object instanceof Node || object instanceof Cluster) {
-      return List.of(NODES_AND_SETTINGS);
-    } else if (object instanceof Scope scope) {
-      return List.of(scope.name());
-    }
-    return claimsAddresses(object)
-        ? List.of(object.scope(), PORTS_AND_SUBNETS)
-        : List.of(object.scope());
+    return switch (object) {
+      case Node _, Cluster _ -> List.of(NODES_AND_SETTINGS);
+      case Scope scope -> List.of(scope.name());
+      case Config _,
+          Network _,
+          Secret _,
+          Service _,
+          StoredRecord _,
+          Task _,
+          UsageAccount _,
+          Volume _ ->
+          claimsAddresses(object)
+              ? List.of(object.scope(), PORTS_AND_SUBNETS)
+              : List.of(object.scope());
+    };
   }
 
   private static boolean claimsAddresses(StoreObject object) {

@@ -1,6 +1,8 @@
 package io.swarm4j.network.allocator;
 
 import io.swarm4j.model.Attachment;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Config;
 import io.swarm4j.model.Endpoint.VirtualIp;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Ip;
@@ -9,10 +11,15 @@ import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.PortSpec.PublishMode;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.Volume;
 import io.swarm4j.network.ipam.AddressPool;
 import io.swarm4j.network.ipam.Holdings;
 import io.swarm4j.network.ports.PortKey;
@@ -97,14 +104,23 @@ public final class AllocationAudit {
     Set<NetworkId> networks = new LinkedHashSet<>();
     for (Change change : changes) {
       claimsOf(change.before()).forEach(claim -> holders.remove(claim, change.id()));
-      if (change.latest() instanceof Service service) {
-        services.add(service.id());
-      } else if (change.latest() instanceof Task task && change.after() == null) {
-        // Checks the service of a deleted task again, because a removed service keeps its
-        // allocations only until its last task is deleted.
-        services.add(task.serviceId());
-      } else if (change.latest() instanceof Network network) {
-        networks.add(network.id());
+      switch (change.latest()) {
+        case Service service -> services.add(service.id());
+        case Task task when change.after() == null -> {
+          // Checks the service of a deleted task again, because a removed service keeps its
+          // allocations only until its last task is deleted.
+          services.add(task.serviceId());
+        }
+        case Network network -> networks.add(network.id());
+        case Cluster _,
+            Config _,
+            Node _,
+            Scope _,
+            Secret _,
+            StoredRecord _,
+            Task _,
+            UsageAccount _,
+            Volume _ -> {}
       }
     }
     services.forEach(this::release);
@@ -177,11 +193,12 @@ public final class AllocationAudit {
     if (other != null) {
       defect.accept(claim + " is assigned to both " + other + " and " + id);
     }
-    if (claim instanceof Address address) {
-      checkInPool(address, id, defect);
-    } else if (claim instanceof Port port && port.key().port() == 0) {
-      defect.accept(
-          "service " + id + " has a published port without a number in its endpoint: " + port);
+    switch (claim) {
+      case Address address -> checkInPool(address, id, defect);
+      case Port port when port.key().port() == 0 ->
+          defect.accept(
+              "service " + id + " has a published port without a number in its endpoint: " + port);
+      case Port _ -> {}
     }
   }
 

@@ -1,18 +1,24 @@
 package io.swarm4j.network.allocator;
 
 import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Config;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.Volume;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.ipam.AddressAllocator;
 import io.swarm4j.network.ipam.CoolDown;
@@ -155,16 +161,13 @@ final class AllocatorState {
   void recordChange(Change change, Transaction tx) {
     now = tx.now();
     StoreObject latest = change.latest();
-    if (latest instanceof Task) {
-      absorbTask((Task) change.before(), (Task) change.after(), tx);
-    } else if (latest instanceof Service) {
-      absorbService((Service) change.before(), (Service) change.after());
-    } else if (latest instanceof Network) {
-      absorbNetwork((Network) change.before(), (Network) change.after(), tx);
-    } else if (latest instanceof Node) {
-      absorbNode((Node) change.before(), (Node) change.after());
-    } else if (latest instanceof Cluster) {
-      waiters.freed(Shortage.Scarce.NETWORKS);
+    switch (latest) {
+      case Task _ -> absorbTask((Task) change.before(), (Task) change.after(), tx);
+      case Service _ -> absorbService((Service) change.before(), (Service) change.after());
+      case Network _ -> absorbNetwork((Network) change.before(), (Network) change.after(), tx);
+      case Node _ -> absorbNode((Node) change.before(), (Node) change.after());
+      case Cluster _ -> waiters.freed(Shortage.Scarce.NETWORKS);
+      case Config _, Scope _, Secret _, StoredRecord _, UsageAccount _, Volume _ -> {}
     }
   }
 

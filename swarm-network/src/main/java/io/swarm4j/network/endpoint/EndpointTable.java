@@ -1,12 +1,20 @@
 package io.swarm4j.network.endpoint;
 
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Config;
 import io.swarm4j.model.Endpoint;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.Volume;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.ports.PortKey;
 import io.swarm4j.store.Change;
@@ -54,15 +62,26 @@ public final class EndpointTable {
     TreeSet<ServiceId> touched = new TreeSet<>();
     for (Change change : changes) {
       StoreObject latest = change.latest();
-      if (latest instanceof Task task) {
-        if (matters((Task) change.before(), (Task) change.after())) {
-          touched.add(task.serviceId());
+      switch (latest) {
+        case Task task -> {
+          if (matters((Task) change.before(), (Task) change.after())) {
+            touched.add(task.serviceId());
+          }
         }
-      } else if (latest instanceof Service service) {
-        touched.add(service.id());
-      } else if (latest instanceof Network && !Objects.equals(ingress, ingress(state))) {
-        ingress = ingress(state);
-        state.services().forEach(service -> touched.add(service.id()));
+        case Service service -> touched.add(service.id());
+        case Network _ when !Objects.equals(ingress, ingress(state)) -> {
+          ingress = ingress(state);
+          state.services().forEach(service -> touched.add(service.id()));
+        }
+        case Cluster _,
+            Config _,
+            Network _,
+            Node _,
+            Scope _,
+            Secret _,
+            StoredRecord _,
+            UsageAccount _,
+            Volume _ -> {}
       }
     }
     touched.removeIf(id -> !recompute(id, state));

@@ -15,6 +15,8 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageAccount;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.Macvlan;
@@ -54,26 +56,22 @@ record Proposal(
    */
   private record Specified(String kind, String name, Object spec) {
     static @Nullable Specified of(@Nullable StoreObject object) {
-      if (object instanceof Service service && !service.isRemoved()) {
-        return new Specified(SERVICE, service.name(), service.spec());
-      } else if (object instanceof Network network) {
-        return new Specified("network", network.name(), network.spec());
-      } else if (object instanceof Secret secret) {
-        return new Specified("secret", secret.spec().name(), secret.spec());
-      } else if (object instanceof Config config) {
-        return new Specified("config", config.spec().name(), config.spec());
-      } else if (object instanceof Volume volume) {
-        return new Specified("volume", volume.name(), volume.id());
-      } else if (object instanceof StoredRecord record && !record.isReserved()) {
-        return new Specified("record", record.kind() + "/" + record.name(), record.value());
-      } else if (object instanceof Node node) {
-        return new Specified("node", node.hostname(), node.spec());
-      } else if (object instanceof Scope scope && !scope.isRemoved()) {
-        return new Specified("scope", scope.name(), scope.quota());
-      }
-      return object instanceof Cluster cluster
-          ? new Specified("cluster", cluster.id().toString(), cluster.spec())
-          : null;
+      return switch (object) {
+        case Service service when !service.isRemoved() ->
+            new Specified(SERVICE, service.name(), service.spec());
+        case Network network -> new Specified("network", network.name(), network.spec());
+        case Secret secret -> new Specified("secret", secret.spec().name(), secret.spec());
+        case Config config -> new Specified("config", config.spec().name(), config.spec());
+        case Volume volume -> new Specified("volume", volume.name(), volume.id());
+        case StoredRecord record when !record.isReserved() ->
+            new Specified("record", record.kind() + "/" + record.name(), record.value());
+        case Node node -> new Specified("node", node.hostname(), node.spec());
+        case Scope scope when !scope.isRemoved() ->
+            new Specified("scope", scope.name(), scope.quota());
+        case Cluster cluster -> new Specified("cluster", cluster.id().toString(), cluster.spec());
+        case Scope _, Service _, StoredRecord _, Task _, UsageAccount _ -> null;
+        case null -> null;
+      };
     }
   }
 

@@ -4,12 +4,15 @@ import static io.swarm4j.model.internal.QuotaAmounts.ofTask;
 import static io.swarm4j.model.internal.QuotaAmounts.product;
 import static io.swarm4j.model.internal.QuotaAmounts.sum;
 
+import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Config;
 import io.swarm4j.model.Hold;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Network;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeQuota.Resource;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
@@ -17,7 +20,10 @@ import io.swarm4j.model.Service.SpecRevision;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.UpdatePolicy;
+import io.swarm4j.model.UsageAccount;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.QuotaAmounts;
 import io.swarm4j.model.internal.ReleaseLabels;
@@ -69,14 +75,19 @@ final class QuotaUsage {
       }
     }
     for (StoreObject object : objects) {
-      if (object instanceof Service service && !service.isRemoved()) {
-        add(service);
-      } else if (object instanceof Network) {
-        add(Resource.NETWORKS, 1);
-      } else if (object instanceof Secret) {
-        add(Resource.SECRETS, 1);
-      } else if (object instanceof Config) {
-        add(Resource.CONFIGS, 1);
+      switch (object) {
+        case Service service when !service.isRemoved() -> add(service);
+        case Network _ -> add(Resource.NETWORKS, 1);
+        case Secret _ -> add(Resource.SECRETS, 1);
+        case Config _ -> add(Resource.CONFIGS, 1);
+        case Cluster _,
+            Node _,
+            Scope _,
+            Service _,
+            StoredRecord _,
+            Task _,
+            UsageAccount _,
+            Volume _ -> {}
       }
     }
     Map<String, Set<String>> stored = new HashMap<>();
@@ -229,13 +240,13 @@ final class QuotaUsage {
   }
 
   private static long slots(State whole, Eligibility eligibility, ServiceSpec spec) {
-    if (spec.mode() instanceof ServiceMode.Replicated replicated) {
-      return replicated.replicas();
-    }
-    return spec.mode() instanceof ServiceMode.ReplicatedJob job
-        ? Math.min(job.maxConcurrent(), job.totalCompletions())
-        : Math.max(
-            1, whole.nodes().stream().filter(node -> eligibility.allows(spec, node)).count());
+    return switch (spec.mode()) {
+      case ServiceMode.Replicated replicated -> replicated.replicas();
+      case ServiceMode.ReplicatedJob job -> Math.min(job.maxConcurrent(), job.totalCompletions());
+      case ServiceMode.Global _, ServiceMode.GlobalJob _ ->
+          Math.max(
+              1, whole.nodes().stream().filter(node -> eligibility.allows(spec, node)).count());
+    };
   }
 
   /**

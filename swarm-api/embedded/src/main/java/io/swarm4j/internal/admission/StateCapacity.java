@@ -189,14 +189,16 @@ final class StateCapacity {
       return 0;
     }
     long tasks = 0;
-    if (service.spec().mode() instanceof ServiceMode.Replicated replicated) {
-      tasks = replicated.replicas();
-    } else if (service.spec().mode() instanceof ServiceMode.ReplicatedJob job) {
-      JobPolicy policy = service.spec().effectiveJob();
-      long kept = Demand.keptRuns(service);
-      int requests = RequestTable.queueOf(state, service).size() - ignored;
-      long most = policy.keepRuns() + 2L * policy.concurrentRuns();
-      tasks = job.totalCompletions() * Math.max(kept, Math.min(kept + requests, most));
+    switch (service.spec().mode()) {
+      case ServiceMode.Replicated replicated -> tasks = replicated.replicas();
+      case ServiceMode.ReplicatedJob job -> {
+        JobPolicy policy = service.spec().effectiveJob();
+        long kept = Demand.keptRuns(service);
+        int requests = RequestTable.queueOf(state, service).size() - ignored;
+        long most = policy.keepRuns() + 2L * policy.concurrentRuns();
+        tasks = job.totalCompletions() * Math.max(kept, Math.min(kept + requests, most));
+      }
+      case ServiceMode.Global _, ServiceMode.GlobalJob _ -> {}
     }
     return tasks * Footprint.TASK_BYTES;
   }

@@ -226,17 +226,19 @@ final class TemplateSizes {
   private long output(List<Part> parts) {
     long size = 0;
     for (int i = 0; i < parts.size() && work <= MAX_WORK; i++) {
-      if (parts.get(i) instanceof Text text) {
-        work += 1L + text.text().length();
-        size += bytes(text.text());
-      } else if (parts.get(i) instanceof Block block) {
-        size += output(block);
-      } else if (parts.get(i) instanceof Action action) {
-        long value = value(action.value());
-        if (action.variables().isEmpty()) {
-          size += value;
-        } else {
-          set(action, 0, value);
+      switch (parts.get(i)) {
+        case Text text -> {
+          work += 1L + text.text().length();
+          size += bytes(text.text());
+        }
+        case Block block -> size += output(block);
+        case Action action -> {
+          long value = value(action.value());
+          if (action.variables().isEmpty()) {
+            size += value;
+          } else {
+            set(action, 0, value);
+          }
         }
       }
     }
@@ -296,16 +298,19 @@ final class TemplateSizes {
   }
 
   private long value(Term term) {
-    if (term instanceof Literal literal) {
-      String text = literal.value().toString();
-      return spend(text.length()) ? bytes(text) : MAX_OUTPUT;
-    } else if (term instanceof Reference reference) {
-      spend(reference.path().length());
-      return reference.path().isEmpty()
-          ? scopeOf(reference.variable()).getOrDefault(reference.variable(), 0L)
-          : fields.getOrDefault(withoutEmptyKey(reference.path()), 0L);
-    }
-    return spend(0) ? Math.min(MAX_OUTPUT, result((Application) term)) : MAX_OUTPUT;
+    return switch (term) {
+      case Literal literal -> {
+        String text = literal.value().toString();
+        yield spend(text.length()) ? bytes(text) : MAX_OUTPUT;
+      }
+      case Reference reference -> {
+        spend(reference.path().length());
+        yield reference.path().isEmpty()
+            ? scopeOf(reference.variable()).getOrDefault(reference.variable(), 0L)
+            : fields.getOrDefault(withoutEmptyKey(reference.path()), 0L);
+      }
+      case Application call -> spend(0) ? Math.min(MAX_OUTPUT, result(call)) : MAX_OUTPUT;
+    };
   }
 
   /**

@@ -117,12 +117,12 @@ public final class FailedWaits {
   }
 
   private static List<Problem> problems(Convergence outcome) {
-    if (outcome instanceof Convergence.TimedOut timedOut) {
-      return timedOut.problems();
-    } else if (outcome instanceof Convergence.Paused paused) {
-      return paused.problems();
-    }
-    return outcome instanceof Convergence.JobFailed job ? job.problems() : List.of();
+    return switch (outcome) {
+      case Convergence.TimedOut timedOut -> timedOut.problems();
+      case Convergence.Paused paused -> paused.problems();
+      case Convergence.JobFailed job -> job.problems();
+      case Convergence.Converged _, Convergence.RolledBack _, Convergence.Removed _ -> List.of();
+    };
   }
 
   /** Fetches the end of a task's log. The result is empty if the log does not arrive in time. */

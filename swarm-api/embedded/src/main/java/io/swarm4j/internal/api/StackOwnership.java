@@ -2,16 +2,23 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.compose.Stack;
 import io.swarm4j.model.Check;
+import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Config;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Names;
 import io.swarm4j.model.Network;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageAccount;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
@@ -34,16 +41,16 @@ public final class StackOwnership {
 
   /** Returns the name of the stack that an object belongs to, or null if it belongs to no stack. */
   static @Nullable String of(@Nullable StoreObject object) {
-    Map<String, String> labels = Map.of();
-    if (object instanceof Service service) {
-      labels = service.spec().labels();
-    } else if (object instanceof Network network) {
-      labels = network.spec().labels();
-    } else if (object instanceof Secret secret) {
-      labels = secret.spec().labels();
-    } else if (object instanceof Config config) {
-      labels = config.spec().labels();
-    }
+    Map<String, String> labels =
+        switch (object) {
+          case Service service -> service.spec().labels();
+          case Network network -> network.spec().labels();
+          case Secret secret -> secret.spec().labels();
+          case Config config -> config.spec().labels();
+          case Cluster _, Node _, Scope _, StoredRecord _, Task _, UsageAccount _, Volume _ ->
+              Map.of();
+          case null -> Map.of();
+        };
     return labels.get(Stack.NAMESPACE_LABEL);
   }
 

@@ -115,19 +115,19 @@ final class TaskSocket extends SocketImpl {
 
   private void handle(FromTask part) {
     change(() -> {
-      if (part instanceof FromTask.Connected) {
-        connected = true;
-      } else if (part instanceof FromTask.InputCredit more) {
-        sendCredit += more.bytes();
-      } else if (part instanceof FromTask.End last) {
-        end = last.outcome();
-      } else if (part instanceof FromTask.Output output) {
-        for (FromTask.Piece piece : output.pieces()) {
-          inputEnded |= piece.bytes().length == 0;
-          if (!inputEnded) {
-            received.add(ByteBuffer.wrap(piece.bytes()));
+      switch (part) {
+        case FromTask.Connected _ -> connected = true;
+        case FromTask.InputCredit more -> sendCredit += more.bytes();
+        case FromTask.End last -> end = last.outcome();
+        case FromTask.Output output -> {
+          for (FromTask.Piece piece : output.pieces()) {
+            inputEnded |= piece.bytes().length == 0;
+            if (!inputEnded) {
+              received.add(ByteBuffer.wrap(piece.bytes()));
+            }
           }
         }
+        case FromTask.Lines _, FromTask.CaughtUp _, FromTask.Measured _, FromTask.Summed _ -> {}
       }
     });
   }

@@ -242,12 +242,15 @@ public record TaskTally(
    * the number of eligible nodes.
    */
   public static int wanted(View view, Service service, Eligibility eligibility) {
-    ServiceMode mode = service.spec().mode();
-    if (mode instanceof ServiceMode.Replicated replicated) {
-      return replicated.replicas();
-    } else if (mode instanceof ServiceMode.ReplicatedJob job) {
-      return job.totalCompletions();
-    }
+    return switch (service.spec().mode()) {
+      case ServiceMode.Replicated replicated -> replicated.replicas();
+      case ServiceMode.ReplicatedJob job -> job.totalCompletions();
+      case ServiceMode.Global _, ServiceMode.GlobalJob _ ->
+          eligibleNodes(view, service, eligibility);
+    };
+  }
+
+  private static int eligibleNodes(View view, Service service, Eligibility eligibility) {
     int nodes = 0;
     Service stable = service.stable();
     ImageNodes images = new ImageNodes(view.nodes(), stable.spec(), eligibility::allows);

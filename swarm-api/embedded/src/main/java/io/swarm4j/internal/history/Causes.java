@@ -54,28 +54,33 @@ public final class Causes {
     TaskStatus status = Disclosure.summary(task.status());
     Reason reason = status.reason();
     String error = status.err();
-    if (reason instanceof Reason.Stopped stopped) {
-      return ENDS.getOrDefault(stopped.cause(), stopped.cause());
-    } else if (reason instanceof Reason.NodeLost lost) {
-      return lost.detail().isEmpty() ? "its node is lost" : lost.detail();
-    } else if (reason instanceof Reason.Exited exited) {
-      return exited.exitCode() == 0 ? "" : "it ended with exit code " + exited.exitCode();
-    } else if (reason instanceof Reason.Unhealthy) {
-      return "its health check failed";
-    } else if (reason instanceof Reason.NoSuitableNode) {
-      return "there is " + error;
-    } else if (reason instanceof Reason.RestartDelay) {
-      return "the restart delay has not passed yet";
-    } else if (reason instanceof Reason.CrashLoop loop) {
-      return "the tasks before it ended early " + loop.failures() + " times in a row";
-    } else if (reason instanceof Reason.AwaitingPredecessor) {
-      return error.isEmpty() ? "the task before it has not ended yet" : "it is " + error;
-    } else if (reason instanceof Reason.AwaitingStorage) {
-      return error.isEmpty() ? "another task may write to its storage" : error;
-    } else if (reason instanceof Reason.Waiting waiting) {
-      return "it depends on service " + waiting.service();
-    }
-    return error;
+    return switch (reason) {
+      case Reason.Stopped stopped -> ENDS.getOrDefault(stopped.cause(), stopped.cause());
+      case Reason.NodeLost lost -> lost.detail().isEmpty() ? "its node is lost" : lost.detail();
+      case Reason.Exited exited ->
+          exited.exitCode() == 0 ? "" : "it ended with exit code " + exited.exitCode();
+      case Reason.Unhealthy _ -> "its health check failed";
+      case Reason.NoSuitableNode _ -> "there is " + error;
+      case Reason.RestartDelay _ -> "the restart delay has not passed yet";
+      case Reason.CrashLoop loop ->
+          "the tasks before it ended early " + loop.failures() + " times in a row";
+      case Reason.AwaitingPredecessor _ ->
+          error.isEmpty() ? "the task before it has not ended yet" : "it is " + error;
+      case Reason.AwaitingStorage _ ->
+          error.isEmpty() ? "another task may write to its storage" : error;
+      case Reason.Waiting waiting -> "it depends on service " + waiting.service();
+      case Reason.InProgress _,
+          Reason.Allocation _,
+          Reason.AwaitingVolume _,
+          Reason.Image _,
+          Reason.StartFailed _,
+          Reason.AwaitingHealth _,
+          Reason.ConstraintViolated _,
+          Reason.Quota _,
+          Reason.ForeignPlatform _ ->
+          error;
+      case null -> error;
+    };
   }
 
   /**

@@ -3,19 +3,26 @@ package io.swarm4j.internal.history;
 import io.swarm4j.HistoryEntry;
 import io.swarm4j.HistoryEntry.Kind;
 import io.swarm4j.internal.explain.Sentences;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Config;
 import io.swarm4j.model.FieldChange;
 import io.swarm4j.model.Hold;
 import io.swarm4j.model.Id;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
+import io.swarm4j.model.UsageAccount;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.AbortedRelease;
 import io.swarm4j.store.Change;
@@ -91,18 +98,19 @@ public final class CommitDescriber {
 
   /** Returns the display name of an object, such as {@code web.2} for a task. */
   String name(StoreObject object) {
-    if (object instanceof Task task) {
-      return (object(task.serviceId()) instanceof Service service
-              ? service.name()
-              : task.serviceId().toString())
-          + "."
-          + task.slot();
-    } else if (object instanceof Service service) {
-      return service.name();
-    } else if (object instanceof Volume volume) {
-      return volume.qualifiedName();
-    }
-    return object instanceof Node node ? node.hostname() : object.id().toString();
+    return switch (object) {
+      case Task task ->
+          (object(task.serviceId()) instanceof Service service
+                  ? service.name()
+                  : task.serviceId().toString())
+              + "."
+              + task.slot();
+      case Service service -> service.name();
+      case Volume volume -> volume.qualifiedName();
+      case Node node -> node.hostname();
+      case Cluster _, Config _, Network _, Scope _, Secret _, StoredRecord _, UsageAccount _ ->
+          object.id().toString();
+    };
   }
 
   private @Nullable StoreObject object(Id id) {
@@ -118,14 +126,14 @@ public final class CommitDescriber {
   HistoryEntry entry(Change change) {
     StoreObject was = change.before();
     StoreObject is = change.after();
-    if (change.latest() instanceof Task) {
-      return task((Task) was, (Task) is);
-    } else if (change.latest() instanceof Service) {
-      return service((Service) was, (Service) is);
-    } else if (change.latest() instanceof Volume) {
-      return volume((Volume) was, (Volume) is);
-    }
-    return node((Node) was, (Node) is);
+    return switch (change.latest()) {
+      case Task _ -> task((Task) was, (Task) is);
+      case Service _ -> service((Service) was, (Service) is);
+      case Volume _ -> volume((Volume) was, (Volume) is);
+      case Node _ -> node((Node) was, (Node) is);
+      case Cluster _, Config _, Network _, Scope _, Secret _, StoredRecord _, UsageAccount _ ->
+          throw new IllegalArgumentException("the history does not record " + change.id());
+    };
   }
 
   private HistoryEntry entry(

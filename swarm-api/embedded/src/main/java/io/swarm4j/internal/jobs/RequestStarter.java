@@ -2,13 +2,19 @@ package io.swarm4j.internal.jobs;
 
 import io.swarm4j.JobQueue;
 import io.swarm4j.Jobs;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Config;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobStatus;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Scope;
+import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.Interval;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.orchestrator.Control;
@@ -140,22 +146,33 @@ public final class RequestStarter implements Reconciler {
   }
 
   private void follow(Change change, Transaction tx) {
-    if (change.latest() instanceof Service service) {
-      retryQuota(service.scope());
-      jobChanged(
-          Name.of(service),
-          service.isRemoved()
-              || !(change.before() instanceof Service was
-                  && was.specVersion() == service.specVersion()));
-    } else if (change.latest() instanceof Scope scope) {
-      retryQuota(scope.name());
-    } else if (change.latest() instanceof Task task && !task.isDesiredAlive()) {
-      retryQuota(task.scope());
-      Service job = task.iteration() > 0 ? tx.service(task.serviceId()) : null;
-      boolean wasOver = change.before() instanceof Task was && was.state().isTerminal();
-      if (job != null && !wasOver) {
-        jobChanged(Name.of(job), false);
+    switch (change.latest()) {
+      case Service service -> {
+        retryQuota(service.scope());
+        jobChanged(
+            Name.of(service),
+            service.isRemoved()
+                || !(change.before() instanceof Service was
+                    && was.specVersion() == service.specVersion()));
       }
+      case Scope scope -> retryQuota(scope.name());
+      case Task task when !task.isDesiredAlive() -> {
+        retryQuota(task.scope());
+        Service job = task.iteration() > 0 ? tx.service(task.serviceId()) : null;
+        boolean wasOver = change.before() instanceof Task was && was.state().isTerminal();
+        if (job != null && !wasOver) {
+          jobChanged(Name.of(job), false);
+        }
+      }
+      case Cluster _,
+          Config _,
+          Network _,
+          Node _,
+          Secret _,
+          StoredRecord _,
+          Task _,
+          UsageAccount _,
+          Volume _ -> {}
     }
   }
 

@@ -2,14 +2,22 @@ package io.swarm4j.internal.records;
 
 import io.swarm4j.internal.api.StackRemoval;
 import io.swarm4j.internal.jobs.RequestWrites;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Config;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Id;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Scope;
+import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageAccount;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.Volume;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Change;
@@ -90,13 +98,25 @@ public final class Owners implements Reconciler {
     while (!gone.isEmpty()) {
       for (Id id : tx.ownedBy(gone.remove())) {
         StoreObject object = tx.object(id);
-        if (object instanceof StoredRecord child) {
-          tx.delete(id);
-          gone.add(child.id());
-        } else if (object instanceof Service service && !service.isRemoved()) {
-          RequestWrites.removeWithRequests(tx, service);
-        } else if (object instanceof Scope scope && !scope.isRemoved()) {
-          tx.put(scope.withRemoved(tx.now()));
+        switch (object) {
+          case StoredRecord child -> {
+            tx.delete(id);
+            gone.add(child.id());
+          }
+          case Service service when !service.isRemoved() ->
+              RequestWrites.removeWithRequests(tx, service);
+          case Scope scope when !scope.isRemoved() -> tx.put(scope.withRemoved(tx.now()));
+          case Cluster _,
+              Config _,
+              Network _,
+              Node _,
+              Scope _,
+              Secret _,
+              Service _,
+              Task _,
+              UsageAccount _,
+              Volume _ -> {}
+          case null -> {}
         }
       }
     }

@@ -121,14 +121,15 @@ public final class HttpServer implements AutoCloseable {
   }
 
   private void open(Listen listen) {
-    if (listen instanceof Listen.Unix unix) {
-      SocketFile.createFolder(unix.path());
-      SocketFile.removeStale(unix.path());
-      bind(UnixDomainSocketAddress.of(unix.path()), null);
-      socketFiles.add(unix.path());
-      SocketFile.restrict(unix.path());
-    } else if (listen instanceof Listen.Tcp tcp) {
-      bind(tcp.address(), tcp.tls());
+    switch (listen) {
+      case Listen.Unix unix -> {
+        SocketFile.createFolder(unix.path());
+        SocketFile.removeStale(unix.path());
+        bind(UnixDomainSocketAddress.of(unix.path()), null);
+        socketFiles.add(unix.path());
+        SocketFile.restrict(unix.path());
+      }
+      case Listen.Tcp tcp -> bind(tcp.address(), tcp.tls());
     }
   }
 

@@ -51,12 +51,10 @@ final class ResponseWriter {
           if (gone) {
             return;
           }
-          if (response instanceof Response.Whole whole) {
-            writeWhole(whole);
-          } else if (response instanceof Response.Streamed streamed) {
-            writeStreamed(streamed);
-          } else if (response instanceof Response.TakenOver takenOver) {
-            takeOver(takenOver);
+          switch (response) {
+            case Response.Whole whole -> writeWhole(whole);
+            case Response.Streamed streamed -> writeStreamed(streamed);
+            case Response.TakenOver takenOver -> takeOver(takenOver);
           }
         });
   }

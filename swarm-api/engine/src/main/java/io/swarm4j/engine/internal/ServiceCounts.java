@@ -34,11 +34,14 @@ public final class ServiceCounts {
       }
       complete += task.state() == TaskState.COMPLETE && current ? 1 : 0;
     }
-    if (service.spec().mode() instanceof ServiceMode.Replicated replicated) {
-      desired = replicated.replicas();
-    } else if (service.spec().mode() instanceof ServiceMode.ReplicatedJob job) {
-      // Reports the job's concurrency limit as the desired count, even after the job has completed.
-      desired = job.maxConcurrent();
+    switch (service.spec().mode()) {
+      case ServiceMode.Replicated replicated -> desired = replicated.replicas();
+      case ServiceMode.ReplicatedJob job -> {
+        // Reports the job's concurrency limit as the desired count, even after the job has
+        // completed.
+        desired = job.maxConcurrent();
+      }
+      case ServiceMode.Global _, ServiceMode.GlobalJob _ -> {}
     }
     return Json.object()
         .put("RunningTasks", running)

@@ -3,16 +3,21 @@ package io.swarm4j.engine.json;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.event.Relocation;
 import io.swarm4j.event.SwarmEvent;
+import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Config;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.Volume;
 import io.swarm4j.store.View;
 import java.time.Instant;
 import java.util.Locale;
@@ -54,26 +59,22 @@ public record EventJson(
    * tasks that have moved to another node.
    */
   public static @Nullable EventJson of(SwarmEvent event) {
-    if (event instanceof SwarmEvent.ServiceCreated created) {
-      return service(event, "create", null, created.service());
-    } else if (event instanceof SwarmEvent.ServiceChanged changed) {
-      return changed.after().isRemoved()
-          ? null
-          : service(event, "update", changed.before(), changed.after());
-    } else if (event instanceof SwarmEvent.ServiceRemoved removed) {
-      return service(event, "remove", null, removed.service());
-    } else if (event instanceof SwarmEvent.NodeJoined joined) {
-      return node(event, "create", null, joined.node());
-    } else if (event instanceof SwarmEvent.NodeChanged changed) {
-      return node(event, "update", changed.before(), changed.after());
-    } else if (event instanceof SwarmEvent.NodeRemoved removed) {
-      return node(event, "remove", null, removed.node());
-    } else if (event instanceof SwarmEvent.ObjectChanged changed) {
-      return other(event, changed.before(), changed.after());
-    }
-    // Other events, such as those of tasks, have no equivalent. Docker reports them only in the
-    // container engine that runs the task.
-    return null;
+    return switch (event) {
+      case SwarmEvent.ServiceCreated created -> service(event, "create", null, created.service());
+      case SwarmEvent.ServiceChanged changed ->
+          changed.after().isRemoved()
+              ? null
+              : service(event, "update", changed.before(), changed.after());
+      case SwarmEvent.ServiceRemoved removed -> service(event, "remove", null, removed.service());
+      case SwarmEvent.NodeJoined joined -> node(event, "create", null, joined.node());
+      case SwarmEvent.NodeChanged changed ->
+          node(event, "update", changed.before(), changed.after());
+      case SwarmEvent.NodeRemoved removed -> node(event, "remove", null, removed.node());
+      case SwarmEvent.ObjectChanged changed -> other(event, changed.before(), changed.after());
+      // Other events, such as those of tasks, have no equivalent. Docker reports them only in the
+      // container engine that runs the task.
+      case SwarmEvent.TaskCreated _, SwarmEvent.TaskChanged _, SwarmEvent.TaskDeleted _ -> null;
+    };
   }
 
   private static @Nullable EventJson moved(SwarmEvent event, Task task, @Nullable Relocation move) {
@@ -176,14 +177,23 @@ public record EventJson(
     StoreObject latest = Objects.requireNonNull(after == null ? before : after);
     String action = before == null ? "create" : after == null ? "remove" : "update";
     String id = latest.id().toString();
-    if (latest instanceof Network network) {
-      return new EventJson("network", action, id, Map.of("name", network.name()), event.at());
-    } else if (latest instanceof Secret secret) {
-      return new EventJson("secret", action, id, Map.of("name", secret.spec().name()), event.at());
-    } else if (latest instanceof Config config) {
-      return new EventJson("config", action, id, Map.of("name", config.spec().name()), event.at());
-    }
-    return null;
+    return switch (latest) {
+      case Network network ->
+          new EventJson("network", action, id, Map.of("name", network.name()), event.at());
+      case Secret secret ->
+          new EventJson("secret", action, id, Map.of("name", secret.spec().name()), event.at());
+      case Config config ->
+          new EventJson("config", action, id, Map.of("name", config.spec().name()), event.at());
+      case Cluster _,
+          Node _,
+          Scope _,
+          Service _,
+          StoredRecord _,
+          Task _,
+          UsageAccount _,
+          Volume _ ->
+          null;
+    };
   }
 
   /** Serializes this event as one line of the event stream. */

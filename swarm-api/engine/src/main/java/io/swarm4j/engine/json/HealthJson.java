@@ -58,16 +58,18 @@ final class HealthJson {
     ObjectNode node = Json.object();
     ArrayNode test = node.putArray("Test");
     Probe probe = health.probe();
-    if (probe instanceof Probe.Disabled) {
-      test.add(NONE);
-    } else if (probe instanceof Probe.Exec exec) {
-      test.add(EXEC);
-      exec.command().forEach(test::add);
-    } else if (probe instanceof Probe.Shell shell) {
-      test.add(SHELL).add(shell.line());
-    } else {
-      // The probe is not a command, such as Java code of the application, so show its description.
-      test.add(EXEC).add(probe.toString());
+    switch (probe) {
+      case Probe.Disabled _ -> test.add(NONE);
+      case Probe.Exec exec -> {
+        test.add(EXEC);
+        exec.command().forEach(test::add);
+      }
+      case Probe.Shell shell -> test.add(SHELL).add(shell.line());
+      case Probe.Http _, Probe.Tcp _, Probe.Callback _ -> {
+        // The probe is not a command, such as Java code of the application, so show its
+        // description.
+        test.add(EXEC).add(probe.toString());
+      }
     }
     return putTimes(
         node,

@@ -99,14 +99,15 @@ final class ResourcesJson {
         resources,
         resource -> {
           ObjectNode node = Json.object();
-          if (resource instanceof GenericResource.Named named) {
-            node.putObject("NamedResourceSpec")
-                .put("Kind", named.kind())
-                .put("Value", named.value());
-          } else if (resource instanceof GenericResource.Discrete discrete) {
-            node.putObject("DiscreteResourceSpec")
-                .put("Kind", discrete.kind())
-                .put("Value", discrete.count());
+          switch (resource) {
+            case GenericResource.Named named ->
+                node.putObject("NamedResourceSpec")
+                    .put("Kind", named.kind())
+                    .put("Value", named.value());
+            case GenericResource.Discrete discrete ->
+                node.putObject("DiscreteResourceSpec")
+                    .put("Kind", discrete.kind())
+                    .put("Value", discrete.count());
           }
           return node;
         });

@@ -158,14 +158,15 @@ public final class ServiceSpecJson {
 
   private static ObjectNode mode(ServiceMode mode) {
     ObjectNode node = Json.object();
-    if (mode instanceof ServiceMode.Replicated replicated) {
-      node.putObject("Replicated").put("Replicas", replicated.replicas());
-    } else if (mode instanceof ServiceMode.ReplicatedJob job) {
-      node.putObject("ReplicatedJob")
-          .put("MaxConcurrent", job.maxConcurrent())
-          .put("TotalCompletions", job.totalCompletions());
-    } else {
-      node.putObject(mode.isJob() ? "GlobalJob" : "Global");
+    switch (mode) {
+      case ServiceMode.Replicated replicated ->
+          node.putObject("Replicated").put("Replicas", replicated.replicas());
+      case ServiceMode.ReplicatedJob job ->
+          node.putObject("ReplicatedJob")
+              .put("MaxConcurrent", job.maxConcurrent())
+              .put("TotalCompletions", job.totalCompletions());
+      case ServiceMode.Global _ -> node.putObject("Global");
+      case ServiceMode.GlobalJob _ -> node.putObject("GlobalJob");
     }
     return node;
   }

@@ -184,20 +184,19 @@ public abstract class EngineTask extends SteppedContainer implements EngineConta
    * network.
    */
   protected ProbeResult runProbe(Probe probe, Duration timeout) throws Exception {
-    if (probe instanceof Probe.Exec exec) {
-      return runCommand(exec.command());
-    } else if (probe instanceof Probe.Shell shell) {
-      return runCommand(List.of("/bin/sh", "-c", shell.line()));
-    } else if (probe instanceof Probe.Callback callback) {
-      String text =
-          "no health callback is registered under the name "
-              + callback.name()
-              + "; register it with DockerRuntime.Builder.callback";
-      return new ProbeResult(false, 1, text);
-    } else if (probe instanceof Probe.Http || probe instanceof Probe.Tcp) {
-      throw unreachable();
-    }
-    return new ProbeResult(true, 0, "");
+    return switch (probe) {
+      case Probe.Exec exec -> runCommand(exec.command());
+      case Probe.Shell shell -> runCommand(List.of("/bin/sh", "-c", shell.line()));
+      case Probe.Callback callback -> {
+        String text =
+            "no health callback is registered under the name "
+                + callback.name()
+                + "; register it with DockerRuntime.Builder.callback";
+        yield new ProbeResult(false, 1, text);
+      }
+      case Probe.Http _, Probe.Tcp _ -> throw unreachable();
+      case Probe.Disabled _ -> new ProbeResult(true, 0, "");
+    };
   }
 
   protected static TaskFailure unreachable() {

@@ -90,16 +90,18 @@ final class KafkaRecords {
   int skip(ByteBuffer piece) {
     while (piece.hasRemaining() && !ahead.isEmpty()) {
       Field next = ahead.pop();
-      if (next instanceof Fixed fixed) {
-        int count = (int) Math.min(fixed.bytes(), piece.remaining());
-        piece.position(piece.position() + count);
-        if (count < fixed.bytes()) {
-          ahead.push(new Fixed(fixed.bytes() - count));
+      switch (next) {
+        case Fixed fixed -> {
+          int count = (int) Math.min(fixed.bytes(), piece.remaining());
+          piece.position(piece.position() + count);
+          if (count < fixed.bytes()) {
+            ahead.push(new Fixed(fixed.bytes() - count));
+          }
         }
-      } else if (next instanceof Counted counted) {
-        readCount(counted, piece.get());
-      } else if (next instanceof Repeated repeated && repeated.times() > 0) {
-        expand(repeated.times(), repeated.element());
+        case Counted counted -> readCount(counted, piece.get());
+        case Repeated repeated when repeated.times() > 0 ->
+            expand(repeated.times(), repeated.element());
+        case Repeated _ -> {}
       }
     }
     return piece.position();

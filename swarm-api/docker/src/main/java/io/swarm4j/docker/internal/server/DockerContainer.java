@@ -1091,16 +1091,21 @@ final class DockerContainer extends EngineTask
   @Override
   protected ProbeResult runProbe(Probe probe, Duration timeout) throws Exception {
     TaskContext task = context == null ? resumed : context;
-    if (probe instanceof Probe.Http http) {
-      return sockets().probe(http, timeout);
-    } else if (probe instanceof Probe.Tcp tcp) {
-      return sockets().probe(tcp, timeout);
-    } else if (probe instanceof Probe.Callback named && task != null) {
-      HealthCallback callback = server.callbacks().get(named.name());
-      if (callback != null) {
-        boolean healthy = callback.isHealthy(task);
-        return new ProbeResult(healthy, healthy ? 0 : 1, "callback " + named.name());
+    switch (probe) {
+      case Probe.Http http -> {
+        return sockets().probe(http, timeout);
       }
+      case Probe.Tcp tcp -> {
+        return sockets().probe(tcp, timeout);
+      }
+      case Probe.Callback named when task != null -> {
+        HealthCallback callback = server.callbacks().get(named.name());
+        if (callback != null) {
+          boolean healthy = callback.isHealthy(task);
+          return new ProbeResult(healthy, healthy ? 0 : 1, "callback " + named.name());
+        }
+      }
+      case Probe.Disabled _, Probe.Exec _, Probe.Shell _, Probe.Callback _ -> {}
     }
     return super.runProbe(probe, timeout);
   }

@@ -95,15 +95,17 @@ public record Authenticator(
    *     throws an exception
    */
   Identity identify(Credential credential, View state, Instant now) {
-    if (credential instanceof Credential.Token token) {
-      return inScope(ask(tokens, token.text(), "the token"), state);
-    } else if (credential instanceof Credential.Foreign foreign) {
-      requireCurrent(foreign.certificate(), now);
-      return inScope(ask(certificates, foreign.certificate(), "the client certificate"), state);
-    }
-    X509Certificate certificate = ((Credential.Issued) credential).certificate();
-    requireCurrent(certificate, now);
-    return issued(certificate, state);
+    return switch (credential) {
+      case Credential.Token token -> inScope(ask(tokens, token.text(), "the token"), state);
+      case Credential.Foreign foreign -> {
+        requireCurrent(foreign.certificate(), now);
+        yield inScope(ask(certificates, foreign.certificate(), "the client certificate"), state);
+      }
+      case Credential.Issued own -> {
+        requireCurrent(own.certificate(), now);
+        yield issued(own.certificate(), state);
+      }
+    };
   }
 
   /**

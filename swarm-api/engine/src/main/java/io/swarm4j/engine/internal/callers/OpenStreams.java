@@ -26,23 +26,24 @@ final class OpenStreams {
    * connection. A response whose body is already complete is returned unchanged.
    */
   static Response observed(Response response, Consumer<Sink> begun) {
-    if (response instanceof Response.Streamed streamed) {
-      return new Response.Streamed(
-          streamed.status(),
-          streamed.headers(),
-          sink -> {
-            begun.accept(sink);
-            streamed.source().start(sink);
-          });
-    } else if (response instanceof Response.TakenOver taken) {
-      return new Response.TakenOver(
-          taken.headers(),
-          sink -> {
-            begun.accept(sink);
-            return taken.takeover().start(sink);
-          });
-    }
-    return response;
+    return switch (response) {
+      case Response.Streamed streamed ->
+          new Response.Streamed(
+              streamed.status(),
+              streamed.headers(),
+              sink -> {
+                begun.accept(sink);
+                streamed.source().start(sink);
+              });
+      case Response.TakenOver taken ->
+          new Response.TakenOver(
+              taken.headers(),
+              sink -> {
+                begun.accept(sink);
+                return taken.takeover().start(sink);
+              });
+      case Response.Whole _ -> response;
+    };
   }
 
   /**

@@ -102,23 +102,25 @@ final class ResponseBufferLimiter {
    *     memory until the stream ends
    */
   Response count(String scope, Response response, long kept) {
-    if (response instanceof Response.Streamed streamed) {
-      return new Response.Streamed(
-          streamed.status(),
-          streamed.headers(),
-          sink -> streamed.source().start(new Connection(scope, sink).keeping(() -> kept)));
-    } else if (response instanceof Response.TakenOver taken) {
-      return new Response.TakenOver(
-          taken.headers(), sink -> new Connection(scope, sink).handTo(taken.takeover()));
-    } else if (response instanceof Response.Whole whole && whole.body().length > SMALL) {
-      Response.Source body =
-          sink -> {
-            sink.write(whole.body());
-            sink.end();
-          };
-      return count(scope, new Response.Streamed(whole.status(), whole.headers(), body), 0);
-    }
-    return response;
+    return switch (response) {
+      case Response.Streamed streamed ->
+          new Response.Streamed(
+              streamed.status(),
+              streamed.headers(),
+              sink -> streamed.source().start(new Connection(scope, sink).keeping(() -> kept)));
+      case Response.TakenOver taken ->
+          new Response.TakenOver(
+              taken.headers(), sink -> new Connection(scope, sink).handTo(taken.takeover()));
+      case Response.Whole whole when whole.body().length > SMALL -> {
+        Response.Source body =
+            sink -> {
+              sink.write(whole.body());
+              sink.end();
+            };
+        yield count(scope, new Response.Streamed(whole.status(), whole.headers(), body), 0);
+      }
+      case Response.Whole _ -> response;
+    };
   }
 
   /**

@@ -2,17 +2,22 @@ package io.swarm4j.node.internal.networkstate;
 
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Config;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Scope;
+import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Service.SpecRevision;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.Volume;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.ipam.Holdings;
@@ -108,18 +113,17 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
    * network id. The set is empty if no node's data plane needs the object.
    */
   static Set<NetworkId> topicsOf(StoreObject object, State state) {
-    if (object instanceof Service service) {
-      return topicsOfService(service, state.in(service.scope()));
-    } else if (object instanceof Network network) {
-      return Set.of(EVERYONE, network.id());
-    } else if (object instanceof Node node && hasRegistered(node)) {
-      return Stream.concat(
-              Stream.of(EVERYONE), node.attachments().stream().map(Attachment::network))
-          .collect(Collectors.toUnmodifiableSet());
-    }
-    boolean hasPrefixes =
-        object instanceof Scope scope && ScopePolicies.onlyPrefixes(scope.policy()) != null;
-    return object instanceof Cluster || hasPrefixes ? Set.of(EVERYONE) : Set.of();
+    return switch (object) {
+      case Service service -> topicsOfService(service, state.in(service.scope()));
+      case Network network -> Set.of(EVERYONE, network.id());
+      case Node node when hasRegistered(node) ->
+          Stream.concat(Stream.of(EVERYONE), node.attachments().stream().map(Attachment::network))
+              .collect(Collectors.toUnmodifiableSet());
+      case Scope scope when ScopePolicies.onlyPrefixes(scope.policy()) != null -> Set.of(EVERYONE);
+      case Cluster _ -> Set.of(EVERYONE);
+      case Config _, Node _, Scope _, Secret _, StoredRecord _, Task _, UsageAccount _, Volume _ ->
+          Set.of();
+    };
   }
 
   static boolean hasRegistered(Node node) {

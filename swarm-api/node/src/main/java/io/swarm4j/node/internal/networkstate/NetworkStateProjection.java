@@ -3,6 +3,7 @@ package io.swarm4j.node.internal.networkstate;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.Config;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Endpoint;
 import io.swarm4j.model.Hold;
@@ -17,11 +18,13 @@ import io.swarm4j.model.NodeStatus;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Service.SpecRevision;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.ServiceSpecBuilder;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskSpecBuilder;
@@ -29,6 +32,8 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.UpdatePolicy;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.network.NetworkLookup;
@@ -66,30 +71,27 @@ final class NetworkStateProjection {
 
   /** Returns a copy of the object that has only the fields that data planes need. */
   static StoreObject of(StoreObject object) {
-    if (object instanceof Task task) {
-      return task(task);
-    } else if (object instanceof Service service) {
-      return service(service);
-    } else if (object instanceof Node node) {
-      return node(node);
-    } else if (object instanceof Network network) {
-      return network.withMeta(Meta.NEW.in(network.scope()));
-    } else if (object instanceof Cluster cluster) {
-      return cluster(cluster);
-    } else if (object instanceof Scope scope) {
-      return new Scope(
-          scope.id(),
-          Meta.NEW,
-          scope.name(),
-          ScopeQuota.NONE,
-          0,
-          null,
-          List.of(),
-          ScopePolicies.onlyPrefixes(scope.policy()),
-          0,
-          false);
-    }
-    throw new IllegalArgumentException("no data plane needs " + object.id());
+    return switch (object) {
+      case Task task -> task(task);
+      case Service service -> service(service);
+      case Node node -> node(node);
+      case Network network -> network.withMeta(Meta.NEW.in(network.scope()));
+      case Cluster cluster -> cluster(cluster);
+      case Scope scope ->
+          new Scope(
+              scope.id(),
+              Meta.NEW,
+              scope.name(),
+              ScopeQuota.NONE,
+              0,
+              null,
+              List.of(),
+              ScopePolicies.onlyPrefixes(scope.policy()),
+              0,
+              false);
+      case Config _, Secret _, StoredRecord _, UsageAccount _, Volume _ ->
+          throw new IllegalArgumentException("no data plane needs " + object.id());
+    };
   }
 
   private static Cluster cluster(Cluster cluster) {
