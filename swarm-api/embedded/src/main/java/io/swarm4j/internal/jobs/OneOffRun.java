@@ -11,7 +11,6 @@ import io.swarm4j.internal.api.ServicesApi;
 import io.swarm4j.internal.api.TasksApi;
 import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.model.ConflictException;
-import io.swarm4j.model.Id;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.RestartPolicy;
@@ -34,6 +33,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -62,7 +62,7 @@ final class OneOffRun implements LogReceiver {
 
   static ExecResult run(Host host, ServiceSpec spec, Duration timeout) {
     UpdateCall.refuseBlocking();
-    String suffix = host.ids().service().toString().substring(Id.TEXT_LENGTH - 8);
+    String suffix = HexFormat.of().toHexDigits(host.requestIds().nextRandom(), 8);
     // The deadline also ends the task if this process dies.
     ServiceSpec job =
         spec.withName(

@@ -20,7 +20,7 @@ public final class RequestIds {
     return new RecordId(nextRandom(), nextRandom());
   }
 
-  /** Returns a random number, such as that of a receipt. */
+  /** Returns a random number, such as that of a receipt or of a one-off job. */
   public synchronized long nextRandom() {
     if (chance == null) {
       chance = time.newChance();
