@@ -65,7 +65,7 @@ record LogFiles(
       Pattern.compile("current|sm|sm\\.tmp.*|tmp|in_use\\.lock");
   private static final Pattern IN_ENTRIES =
       Pattern.compile(
-          "raft-meta(\\.conf)?(\\.tmp)?|log_\\d{1,18}-\\d{1,18}|log_inprogress_\\d{1,18}");
+          "raft-meta(\\.conf|\\.bootstrap)?(\\.tmp)?|log_\\d{1,18}-\\d{1,18}|log_inprogress_\\d{1,18}");
   private static final Pattern IN_SNAPSHOTS =
       Pattern.compile("snapshot\\.\\d{1,18}_\\d{1,18}(\\.md5)?(\\.tmp)?");
 
@@ -328,13 +328,13 @@ record LogFiles(
   }
 
   /**
-   * Returns whether a group's directory contains more than the metadata file that Ratis writes
+   * Returns whether a group's directory contains more than the metadata files that Ratis writes
    * before its first vote or entry.
    */
   static boolean holdsData(Path group) throws IOException {
     for (Path part : FileTrees.list(group)) {
       for (Path file : FileTrees.list(part)) {
-        if (!List.of(VOTES, VOTES + ".tmp").contains(FileTrees.name(file))) {
+        if (!FileTrees.name(file).matches("raft-meta(\\.bootstrap)?(\\.tmp)?")) {
           return true;
         }
       }

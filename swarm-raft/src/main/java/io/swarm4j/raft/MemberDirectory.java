@@ -2,6 +2,7 @@ package io.swarm4j.raft;
 
 import io.swarm4j.raft.internal.ratis.GroupFolders;
 import io.swarm4j.raft.internal.ratis.VoteFile;
+import io.swarm4j.raft.internal.ratis.VoterFiles;
 import io.swarm4j.raft.internal.ratis.VotingFloor;
 import io.swarm4j.store.file.DirectoryLock;
 import io.swarm4j.store.file.StorageException;
@@ -63,6 +64,7 @@ record MemberDirectory(RaftOptions options, boolean fixedVoters) {
     try {
       Optional<MemberFile> found = newMember().verify(directory);
       RaftSnapshots.deleteIncomplete(folder());
+      VoterFiles.deleteFounders(folder());
       DiskSpace.check(directory);
       boolean compacted = false;
       if (found.isPresent()) {
@@ -97,6 +99,7 @@ record MemberDirectory(RaftOptions options, boolean fixedVoters) {
   void opened() throws IOException {
     Path folder = folder();
     CleanStop.delete(folder);
+    VoterFiles.deleteFounders(folder);
     DirectorySync.sync(folder.resolve(LogFiles.ENTRIES));
     if (MemberFile.isMissing(options.directory())) {
       if (options.founders().isEmpty()) {

@@ -192,6 +192,19 @@ class LogFilesTest {
   }
 
   @Test
+  void aListOfFoundersThatACrashHasLeftIsIgnoredAndDeleted() throws IOException {
+    Files.delete(folder.resolve("current/raft-meta.conf")); // Ratis would now read the list.
+    delete(folder, "tmp");
+    Path founders = Files.writeString(folder.resolve("current/raft-meta.bootstrap"), "torn");
+
+    assertThat(plan("a").state().serviceNamed("confirmed")).isNotNull();
+    try (TestRaftMember manager = open()) {
+      assertThat(manager.has("confirmed")).isTrue();
+      assertThat(founders).doesNotExist();
+    }
+  }
+
+  @Test
   void missingVoteIsRefusedByAStartButNotByARecovery() throws IOException {
     delete(own, "*/current/raft-meta");
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class RatisInternals {
   private static final Logger LOG = LoggerFactory.getLogger(RatisInternals.class);
 
-  static final String TESTED = "3.3.0";
+  static final String TESTED = "3.3.1";
   static final String TESTED_THIRD_PARTY = "1.1.0";
 
   private static final String THIRD_PARTY = "ratis-thirdparty-misc";

@@ -10,16 +10,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Base64;
+import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a member's voters on disk after the log entry that names them has been compacted.
  *
- * <p>Ratis stores that entry in {@code raft-meta.conf}. If the write fails, Ratis leaves the file
- * empty or outdated, and continues. This class therefore checks each write, and keeps a copy with a
- * checksum. The copy is in the folder that earlier versions empty at their start, so a version that
- * does not update the copy cannot leave an outdated one behind.
+ * <p>Ratis stores that entry in {@code raft-meta.conf}. If the write fails, Ratis can leave the
+ * file empty or outdated. This class therefore checks each write, and keeps a copy with a checksum.
+ * The copy is in the folder that earlier versions empty at their start, so a version that does not
+ * update the copy cannot leave an outdated one behind.
  */
 public final class VoterFiles {
   public static final String NAME = "raft-meta.conf";
@@ -32,6 +33,17 @@ public final class VoterFiles {
 
   public static Path copy(Path group) {
     return group.resolve("tmp").resolve("voters");
+  }
+
+  /**
+   * Deletes the list of founders that Ratis writes when it starts without stored voters. Ratis
+   * would refuse other founders, or use that list when it is given none, but the member's own files
+   * decide that. Version 0.12.0 also refuses a directory with that file.
+   */
+  public static void deleteFounders(Path group) throws IOException {
+    for (String name : List.of("raft-meta.bootstrap", "raft-meta.bootstrap.tmp")) {
+      Files.deleteIfExists(original(group).resolveSibling(name));
+    }
   }
 
   /** Returns the newer configuration entry of the two files, or null if neither is intact. */

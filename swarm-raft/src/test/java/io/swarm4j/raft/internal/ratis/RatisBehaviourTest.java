@@ -628,7 +628,7 @@ class RatisBehaviourTest {
     assertThat(artifact.getProperty("version"))
         .as(
             "review TransportInitializer, DiskSpace, LeaderRequests, LogTruncation, ReplicaStateMachine.isIdle, LogFiles, OpenSegment, SnapshotFailures, StaleVoters, VoteFile, VoterFiles and RaftSnapshots.prepareInstallation")
-        .isEqualTo("3.3.0");
+        .isEqualTo("3.3.1");
   }
 
   private static String needs(Class<?> workaround) {

@@ -56,7 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Ratis and JUnit, so that it can be attached to a report.
  *
  * <p>Each test begins with follower b of the group a, b and c, which has the uncommitted entries 0
- * to 5 of term 1. The test plays the other members. It asserts the faulty behaviour of Ratis 3.3.0,
+ * to 5 of term 1. The test plays the other members. It asserts the faulty behaviour of Ratis 3.3.1,
  * so it fails once that behaviour is fixed.
  */
 @Tag("slow")
