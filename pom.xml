@@ -75,8 +75,7 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <immutables.version>2.12.3</immutables.version>
-    <!-- This long-term line of Jackson accepts the annotations 2.20, which Testcontainers 2.0 can put on a user's class path. -->
-    <jackson.version>2.18.13</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <jackson-annotations.version>2.23</jackson-annotations.version>
     <jackson3.version>3.3.1</jackson3.version>
     <jakarta-rest.version>3.1.0</jakarta-rest.version>
@@ -88,8 +87,7 @@
     <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
-    <!-- Ratis 3.3.1 stores a further file in a manager's directory, and refuses to start if that file names other voters. -->
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <record-builder.version>53</record-builder.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -327,7 +325,10 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- Jackson 3 shares these annotations with Jackson 2, and needs a recent version. -->
+        <!--
+          Each artifact that brings Jackson declares these annotations itself. Maven takes the nearest version, and
+          Jackson would fail with the older one that Testcontainers brings. Jackson 3 shares them with Jackson 2.
+        -->
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-annotations</artifactId>
         <version>${jackson-annotations.version}</version>

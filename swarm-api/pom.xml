@@ -50,6 +50,10 @@
       <artifactId>swarm-engine</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-jackson</artifactId>
       <scope>test</scope>
