@@ -15,15 +15,13 @@ function create(task) {
 }
 
 function draw(tile, task, service, small, node) {
-  if (tile.task === task && tile.small === small && tile.service === service) return;
-  tile.task = task;
-  tile.small = small;
-  tile.service = service;
+  const where = node ? node.name + ' · ' : '';
+  if (tile.task === task && tile.small === small && tile.service === service && tile.where === where) return;
+  Object.assign(tile, { task, small, service, where });
   const look = tone(task);
   paint(tile, service ? service.name : task.name);
   setData(tile, 'tone', look);
   setData(tile, 'service', task.service);
-  const where = node ? node.name + ' · ' : '';
   const text = task.name + ' — ' + where + describe(task);
   tile.title = text;
   if (small) tile.setAttribute('aria-label', text);

@@ -64,6 +64,17 @@ class DashboardLimitsTest extends PageInBrowser {
   }
 
   @Test
+  void aTaskNamesItsNodeInTheDetailsOfItsServiceButNotInThoseOfThatNode() {
+    String service = run(ServiceSpec.of("web", "app").withConstraint("node.hostname==w1"));
+    open("#node/" + swarm.nodes().get("w1").id());
+    browser.awaitText("#panel-tasks small", "^app$");
+
+    browser.run("location.hash = '" + service + "'");
+    browser.awaitText("#panel-title", "^web$");
+    assertThat(browser.text("#panel-tasks small")).isEqualTo("w1 · app");
+  }
+
+  @Test
   void aDoubleClickOpensTheDetailsAndALongLabelLeavesThemRoom() {
     swarm.nodes().update("m1", spec -> spec.withLabels(Map.of("k".repeat(90), "value")));
     open("");
