@@ -78,7 +78,7 @@ function service(swarm, now) {
     facts: [
       // The heading and the roll-out already have the counts.
       ...accountOf({ ...account, present: '', problems: problems(status),
-        doing: (status.rolledBack ? 'it stays rolled back: ' : '') + account.doing }),
+        doing: (status.rolledBack ? 'it keeps its former spec: ' : '') + account.doing }),
       ['mode', now.mode],
       ['image', now.image],
       ['ports', now.ports],

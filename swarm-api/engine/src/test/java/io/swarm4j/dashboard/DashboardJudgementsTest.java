@@ -41,6 +41,7 @@ class DashboardJudgementsTest extends PageInBrowser {
 
     browser.awaitText("#rollout-state", "^rollback completed · 5 of 5 are current");
     awaitHeading("good", "5 of 5 tasks ready");
+    browser.awaitText("#panel-facts", "it keeps its former spec: update rolled back");
     screenshots("rollback");
 
     String then = now();
@@ -122,6 +123,20 @@ class DashboardJudgementsTest extends PageInBrowser {
     open(early + panel);
     awaitHeading("bad", "0 of 0");
     browser.awaitText("#panel-facts", "no node satisfies");
+  }
+
+  @Test
+  void aGlobalJobWithoutANodeHasAProblem() {
+    create(
+        ServiceSpec.of("sweep", "step")
+            .withMode(new ServiceMode.GlobalJob())
+            .withConstraint("node.labels.gpu==yes"));
+    open("");
+    browser.awaitText("#services [data-tone=bad] .trouble", "no node satisfies .*gpu==yes");
+
+    steps.release();
+    swarm.nodes().update("w1", spec -> spec.withLabels(Map.of("gpu", "yes")));
+    browser.awaitText("#services [data-tone=good] .count", "^1/1 completed$");
   }
 
   @Test

@@ -5,7 +5,6 @@ import io.swarm4j.PortProblem;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
@@ -171,12 +170,11 @@ public final class ServiceProblems {
   }
 
   /**
-   * Adds a problem if a global service has no eligible node. Such a service has no task whose
-   * status could report the reason.
+   * Adds a problem if a global service or job has no eligible node. Such a service has no task
+   * whose status could report the reason.
    */
   private void nodes() {
-    if (!(service.spec().mode() instanceof ServiceMode.Global)
-        || TaskTally.wanted(view, service, eligibility) > 0) {
+    if (!service.spec().mode().isGlobal() || TaskTally.wanted(view, service, eligibility) > 0) {
       return;
     }
     List<Node> fit =
