@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that {@code docs/labels.md} lists exactly the labels that the code has. The test finds the
- * labels in the main sources, so it also notices a label that a new class keeps to itself.
+ * Checks that {@code docs/labels.md} and {@code docs/contributors/labels.md} together list exactly
+ * the labels that the code has. The test finds the labels in the main sources, so it also notices a
+ * label that a new class keeps to itself.
  */
 class LabelsPageTest {
   private static final Path ROOT = Path.of("..");
@@ -66,7 +67,7 @@ class LabelsPageTest {
   private static final Pattern ROW = Pattern.compile("(?m)^\\| `(swarm4j\\.[^`]+)` \\|(.*)");
 
   @Test
-  void thePageListsEachLabelOfTheCodeOnce() throws IOException {
+  void thePagesListEachLabelOfTheCodeOnce() throws IOException {
     Set<String> names = new TreeSet<>();
     for (Path file : mainSources()) {
       // This charset is the cheapest to decode, and all labels are ASCII.
@@ -81,7 +82,7 @@ class LabelsPageTest {
     List<String> labels = names.stream().filter(name -> !isPrefixOfAnother(name, names)).toList();
 
     assertThat(rows().stream().map(row -> row.group(1)))
-        .as("the rows of labels.md; add a string that is not a label to OTHER_NAMES")
+        .as("the rows of both labels.md; add a string that is not a label to OTHER_NAMES")
         .containsExactlyInAnyOrderElementsOf(labels);
   }
 
@@ -93,7 +94,9 @@ class LabelsPageTest {
   }
 
   private static List<MatchResult> rows() throws IOException {
-    return matches(ROW, Files.readString(ROOT.resolve("docs/labels.md")));
+    String setByUsers = Files.readString(ROOT.resolve("docs/labels.md"));
+    String setBySwarm = Files.readString(ROOT.resolve("docs/contributors/labels.md"));
+    return matches(ROW, setByUsers + setBySwarm);
   }
 
   /** Returns the names and prefixes below {@code swarm4j} that a source file spells or builds. */
