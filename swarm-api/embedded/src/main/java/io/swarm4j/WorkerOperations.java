@@ -43,7 +43,6 @@ public interface WorkerOperations {
    * WorkerStatus#members} is empty.
    *
    * @param worker the name of the worker
-   * @throws io.swarm4j.model.ConflictException if a member may still run a version before 0.8.0
    */
   void pause(String worker);
 
@@ -56,8 +55,8 @@ public interface WorkerOperations {
   void resume(String worker);
 
   /**
-   * Resumes a worker, and makes up the last 100 runs that were due during its pause. For a worker
-   * without a schedule, this is the same as {@link #resume}.
+   * Resumes a worker, and makes up all runs that were due during its pause. For a worker without a
+   * schedule, this is the same as {@link #resume}.
    *
    * @param worker the name of the worker
    */

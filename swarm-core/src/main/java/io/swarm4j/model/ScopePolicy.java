@@ -25,10 +25,8 @@ import org.jspecify.annotations.Nullable;
  *     node.labels.zone}. A trailing asterisk matches any suffix
  * @param localData the default for services that do not set the label {@code
  *     swarm4j.moves.local-data}, or null to inherit it
- * @param awaitsRemovedNodes whether a task that requires its local data keeps waiting after the
- *     operator has removed the node with that data, or null to inherit the setting. Releasing the
- *     volume ends the wait. The default is true for scopes that were created with version 0.5.0 or
- *     later. The value in the swarm's policy also applies to the default scope
+ * @param awaitsRemovedNodes has no effect. A task always waits for its volume, even if the node
+ *     with that volume was removed
  * @param checksImages whether the scope's access to images is checked with their registries, or
  *     null to inherit the setting. If true, managers contact registries on behalf of the scope. The
  *     scope's tasks may then run a private image that a node has pulled for another scope only
@@ -67,8 +65,8 @@ public record ScopePolicy(
    *     node.labels.zone}
    * @param localData the default for services that do not set the label {@code
    *     swarm4j.moves.local-data}, or null to inherit it
-   * @param awaitsRemovedNodes whether a task that requires its local data keeps waiting after the
-   *     node with that data was removed, or null to inherit the setting
+   * @param awaitsRemovedNodes has no effect. A task always waits for its volume, even if the node
+   *     with that volume was removed
    * @param checksImages whether the scope's access to images is checked with their registries, or
    *     null to inherit the setting
    * @param allowedPrefixes the private addresses that the scope's tasks may reach

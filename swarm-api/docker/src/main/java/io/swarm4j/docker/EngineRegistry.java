@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Swarm swarm = Swarm.builder().imageResolver(registry).start();
  * }</pre>
  *
- * <p>This class is thread-safe. See {@code docs/containers.md} in the manual.
+ * <p>This class is thread-safe. See {@code docs/images.md} in the manual.
  */
 public final class EngineRegistry implements ImageResolver, AutoCloseable {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);

@@ -29,7 +29,7 @@ import java.lang.annotation.Target;
  * {@code @Nullable}, is an {@code Optional}, or has a default in Kotlin. The method may return a
  * result. Spring's converters convert the arguments from strings, with their type arguments and
  * format annotations, and the result to a string. Dates and times in a result are ISO 8601 texts.
- * See {@code docs/job-values.md} in the manual.
+ * See {@code docs/workers.md#arguments-and-results-of-jobs} in the manual.
  *
  * @see io.swarm4j.Workers.Builder#job
  * @since 0.3.0
