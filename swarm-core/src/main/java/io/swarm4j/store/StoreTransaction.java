@@ -326,23 +326,22 @@ public final class StoreTransaction extends StateReader implements Transaction {
     return switch (decoded) {
       case Service service when before instanceof Service earlier ->
           service.sharingSpecsOf(earlier);
-      case Task task when task.nodeId() == null -> {
-        // The tasks that one turn creates are alike, and a mistyped number can create very many.
-        yield new Task(
-            task.id(),
-            shared(task.meta()),
-            shared(task.serviceId()),
-            task.specVersion(),
-            task.slot(),
-            null,
-            task.desiredState(),
-            shared(task.status()),
-            task.attachments(),
-            task.assigned(),
-            task.iteration(),
-            task.generation(),
-            task.takeover());
-      }
+      // The tasks that one turn creates are alike, and a mistyped number can create very many.
+      case Task task when task.nodeId() == null ->
+          new Task(
+              task.id(),
+              shared(task.meta()),
+              shared(task.serviceId()),
+              task.specVersion(),
+              task.slot(),
+              null,
+              task.desiredState(),
+              shared(task.status()),
+              task.attachments(),
+              task.assigned(),
+              task.iteration(),
+              task.generation(),
+              task.takeover());
       case StoredRecord record -> {
         Meta usual = before == null ? newMeta.in(record.scope()) : updated(before.meta());
         yield new StoredRecord(

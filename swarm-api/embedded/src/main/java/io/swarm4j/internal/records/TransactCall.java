@@ -35,8 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The user's function runs on a snapshot, outside the control loop, and runs again whenever the
  * commit finds that something it read has changed. The commit stores a receipt under the request
  * id, so it can safely be resent if its response is lost. After a conflict, the call waits for its
- * turn at the object that has changed. It fails if other writers still win until
- * its deadline.
+ * turn at the object that has changed. It fails if other writers still win until its deadline.
  *
  * <p>The steps of a call run sequentially, but not always on the same thread.
  */
@@ -383,8 +382,8 @@ public final class TransactCall {
         result.complete(revision);
       } else if (!context.mayRetry(++conflicts)) {
         result.completeExceptionally(contended());
-      } else if (!hasTurn && changedRead instanceof Premise changed) {
-        retryInTurn(changed.key());
+      } else if (!hasTurn && changedRead != null) {
+        retryInTurn(changedRead.key());
       } else {
         offLoop(() -> attempt(false));
       }

@@ -36,11 +36,8 @@ public final class ServiceCounts {
     }
     switch (service.spec().mode()) {
       case ServiceMode.Replicated replicated -> desired = replicated.replicas();
-      case ServiceMode.ReplicatedJob job -> {
-        // Reports the job's concurrency limit as the desired count, even after the job has
-        // completed.
-        desired = job.maxConcurrent();
-      }
+      // Reports the job's concurrency limit as the desired count, even after the job has completed.
+      case ServiceMode.ReplicatedJob job -> desired = job.maxConcurrent();
       case ServiceMode.Global _, ServiceMode.GlobalJob _ -> {}
     }
     return Json.object()

@@ -65,11 +65,8 @@ final class HealthJson {
         exec.command().forEach(test::add);
       }
       case Probe.Shell shell -> test.add(SHELL).add(shell.line());
-      case Probe.Http _, Probe.Tcp _, Probe.Callback _ -> {
-        // The probe is not a command, such as Java code of the application, so show its
-        // description.
-        test.add(EXEC).add(probe.toString());
-      }
+      // The probe is not a command, such as Java code of the application, so show its description.
+      case Probe.Http _, Probe.Tcp _, Probe.Callback _ -> test.add(EXEC).add(probe.toString());
     }
     return putTimes(
         node,
