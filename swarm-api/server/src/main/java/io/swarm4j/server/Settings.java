@@ -45,6 +45,7 @@ import picocli.CommandLine.ParameterException;
  */
 final class Settings implements IParameterPreprocessor {
   static final String FILE_OPTION = "--config";
+  private static final int MAX_FAULTS = 20;
   private static final String PREFIX = "SWARM_";
 
   /**
@@ -191,6 +192,11 @@ final class Settings implements IParameterPreprocessor {
     for (int i = 0; i < lines.size(); i++) {
       String line = TextFile.strip(lines.get(i));
       String place = file + ":" + (i + 1);
+      if (faults.size() >= MAX_FAULTS) {
+        faults.add(
+            place + ": the lines from here on were not read, because the file has too many errors");
+        return;
+      }
       if (line.isEmpty() || line.startsWith("#")) {
         continue;
       }

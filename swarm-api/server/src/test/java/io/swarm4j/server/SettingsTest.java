@@ -311,6 +311,15 @@ class SettingsTest {
   }
 
   @Test
+  void onlyTheFirstErrorsOfAFileAreReported() throws IOException {
+    Path file = file("lisen = 127.0.0.1:2377\n".repeat(100_000));
+
+    assertThatThrownBy(() -> parse(Map.of(), "--config", file.toString()))
+        .hasMessageEndingWith(
+            ":21: the lines from here on were not read, because the file has too many errors");
+  }
+
+  @Test
   void aFileThatIsNotThereIsNamed() {
     assertThatThrownBy(() -> parse(Map.of(), "--config", "/nowhere/node.conf"))
         .hasMessage("/nowhere/node.conf: there is no such file");
