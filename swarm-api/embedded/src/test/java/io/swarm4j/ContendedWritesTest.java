@@ -6,7 +6,6 @@ import io.swarm4j.agent.jvm.JvmTask;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.Turns;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
 import io.swarm4j.write.internal.RequestContext;
@@ -107,23 +106,43 @@ class ContendedWritesTest {
     VirtualTime time = new VirtualTime(1);
     Loop loop = time.newLoop("turns");
     try (Turns turns = new Turns(loop, loop)) {
-      CompletableFuture<Integer> first = new CompletableFuture<>();
-      turns.inTurn("key", RequestContext.capture(time), _ -> first);
-      CompletionStage<Integer> second =
+      for (int i = 0; i < 7; i++) {
+        turns.inTurn("key", RequestContext.capture(time), _ -> new CompletableFuture<>());
+      }
+      CompletionStage<Integer> last =
           turns.inTurn(
               "key",
               RequestContext.capture(time),
               _ -> CompletableFuture.completedFuture(attempts.incrementAndGet()));
 
-      time.advance(Duration.ofSeconds(31));
-      first.completeExceptionally(new UnavailableException("no leader"));
-      time.settle();
+      time.advance(Duration.ofSeconds(36));
 
-      assertThat(second)
+      assertThat(last)
           .failsWithin(Duration.ZERO)
           .withThrowableThat()
           .withMessageContaining("none of which succeeded for 30 s");
       assertThat(attempts).hasValue(0);
+      assertThat(turns.isTaken("key")).isFalse();
+    }
+  }
+
+  @Test
+  void aRequestThatBlocksLosesItsTurn() {
+    VirtualTime time = new VirtualTime(1);
+    Loop loop = time.newLoop("turns");
+    try (Turns turns = new Turns(loop, loop)) {
+      CompletableFuture<Integer> blocked = new CompletableFuture<>();
+      CompletionStage<Integer> first =
+          turns.inTurn("key", RequestContext.capture(time), _ -> blocked);
+      CompletionStage<Integer> second =
+          turns.inTurn(
+              "key", RequestContext.capture(time), _ -> CompletableFuture.completedFuture(2));
+
+      time.advance(Duration.ofSeconds(6));
+      assertThat(second).isCompletedWithValue(2);
+
+      blocked.complete(1);
+      assertThat(first).isCompletedWithValue(1);
       assertThat(turns.isTaken("key")).isFalse();
     }
   }

@@ -2,6 +2,7 @@ package io.swarm4j.internal;
 
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.write.internal.RequestContext;
@@ -14,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -30,6 +34,9 @@ public final class Turns implements AutoCloseable {
    * leader, and could otherwise never win.
    */
   private static final Duration PAUSE_AFTER = Duration.ofSeconds(1);
+
+  /** The next request begins after this time, even if a user's function still blocks. */
+  private static final Duration MAX_TURN = Duration.ofSeconds(5);
 
   private static final int MIN_PAUSE_MILLIS = 20;
   private static final int MAX_PAUSE_MILLIS = 500;
@@ -79,6 +86,9 @@ public final class Turns implements AutoCloseable {
       Object key, RequestContext context, Function<RequestContext, CompletionStage<R>> request) {
     CompletableFuture<Boolean> turn = enter(key);
     boolean waits = !turn.isDone();
+    AtomicReference<Timer> lapse = new AtomicReference<>(Timer.NONE);
+    AtomicBoolean holds = new AtomicBoolean(true);
+    Consumer<Boolean> end = answered -> leave(key, answered, holds.getAndSet(false));
     return turn.thenCompose(
             moving -> {
               context.requireAwaited();
@@ -88,12 +98,14 @@ public final class Turns implements AutoCloseable {
                         + RequestContext.TIMEOUT.toSeconds()
                         + " s; nothing was changed, so try again");
               }
-              return request.apply(waits && moving ? context.renewed() : context);
+              RequestContext own = waits && moving ? context.renewed() : context;
+              lapse.set(loop.schedule(MAX_TURN, () -> end.accept(false)));
+              return request.apply(own);
             })
-        .whenComplete((_, failure) ->
-            leave(
-                key,
-                failure == null || !(Failures.cause(failure) instanceof UnavailableException)));
+        .whenComplete((_, failure) -> {
+          lapse.get().cancel();
+          end.accept(failure == null || !(Failures.cause(failure) instanceof UnavailableException));
+        });
   }
 
   /** Returns a turn, which completes with whether its line has moved within a request's timeout. */
@@ -110,9 +122,14 @@ public final class Turns implements AutoCloseable {
     return turn;
   }
 
-  private synchronized void leave(Object key, boolean answered) {
+  /**
+   * Records the end of a request or of its turn.
+   *
+   * @param holds whether the request still has the turn, which then passes to the next request
+   */
+  private synchronized void leave(Object key, boolean answered, boolean holds) {
     Line line = lines.get(key);
-    if (line == null || line.waiting.isEmpty()) {
+    if (line == null || (holds && line.waiting.isEmpty())) {
       lines.remove(key);
       return;
     }
@@ -122,6 +139,10 @@ public final class Turns implements AutoCloseable {
       line.moved = now;
       progress.incrementAndGet();
     }
+    if (!holds) {
+      return;
+    }
+
     boolean moving = answered || last.compareTo(RequestContext.TIMEOUT) < 0;
     Runnable next = () -> executor.execute(() -> begin(line, moving));
     if (answered && now.isAfter(line.paused.plus(PAUSE_AFTER))) {
