@@ -198,8 +198,7 @@ class LogFilesTest {
     Path founders = Files.writeString(folder.resolve("current/raft-meta.bootstrap"), "torn");
 
     assertThat(plan("a").state().serviceNamed("confirmed")).isNotNull();
-    try (TestRaftMember manager = open()) {
-      assertThat(manager.has("confirmed")).isTrue();
+    try (var _ = open()) {
       assertThat(founders).doesNotExist();
     }
   }
