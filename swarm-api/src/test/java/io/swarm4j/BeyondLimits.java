@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.swarm4j.agent.jvm.JvmTask;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.engine.EngineApi;
+import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.JobPolicy;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -52,6 +54,7 @@ final class BeyondLimits {
   private static final String COMPOSE = "services:\n  web:\n    image: app\n";
 
   private final CountDownLatch released = new CountDownLatch(1);
+  private final CountDownLatch outputReleased = new CountDownLatch(1);
   private final Semaphore waiting = new Semaphore(0);
   private final Path folder;
   private final Swarm swarm;
@@ -71,6 +74,13 @@ final class BeyondLimits {
                               for (int i = 0; i < 1000; i++) {
                                 streams.stdout().write(new byte[1 << 20]);
                               }
+                              return 0;
+                            })
+                        .command(
+                            "hold",
+                            (_, _, streams) -> {
+                              streams.stdout().write(new byte[12 << 20]);
+                              outputReleased.await();
                               return 0;
                             })
                         .command(
@@ -204,10 +214,7 @@ final class BeyondLimits {
   }
 
   private void sizes() {
-    refused(
-        "wanted tasks",
-        "heap of 2\\d\\d MiB, which is enough for 4\\d{3} replicas",
-        create(WEB.withReplicas(5_000)));
+    holds("wanted tasks", this::refusesEachWayToMoreTasks);
     refused(
         "completions of a job",
         "totalCompletions.*heap",
@@ -244,6 +251,54 @@ final class BeyondLimits {
                 + lines(128, i -> "  n" + i + ": {}\n")));
   }
 
+  private void refusesEachWayToMoreTasks() {
+    ServiceSpec unplaced = WEB.withConstraint("node.hostname==absent");
+    for (ServiceMode mode :
+        List.of(new ServiceMode.Replicated(5_000), new ServiceMode.ReplicatedJob(5_000, 5_000))) {
+      assertThatThrownBy(create(unplaced.withMode(mode)))
+          .hasMessageFindingMatch("heap of 2\\d\\d MiB, which is enough for 4\\d{3} replicas");
+    }
+    assertThat(swarm.view().serviceNamed("web")).isNull();
+
+    try (Swarm full = Swarm.builder().network(false).image("app", JvmTask::awaitStop).start()) {
+      String refusal =
+          catchThrowable(() -> full.services().create(WEB.withReplicas(5_000))).getMessage();
+      int most = Integer.parseInt(refusal.replaceFirst("(?s).*enough for (\\d+) replicas.*", "$1"));
+
+      full.services().create(unplaced.withReplicas(most - 1));
+      full.services().create(ServiceSpec.of("agent", "app").withMode(new ServiceMode.Global()));
+      assertThatThrownBy(() -> full.nodes().join(NodeOptions.worker("further")))
+          .hasMessageContaining("too many tasks of global services");
+      assertThat(full.nodes().list()).hasSize(1);
+
+      keepTasks(full, 1);
+      full.nodes().join(NodeOptions.worker("further"));
+      assertThatThrownBy(() -> keepTasks(full, 5))
+          .hasMessageContaining("taskHistoryLimit cannot be raised");
+    }
+  }
+
+  private static void keepTasks(Swarm swarm, int history) {
+    Cluster cluster = swarm.view().cluster();
+    swarm.update(cluster.meta().version(), cluster.spec().withTaskHistoryLimit(history));
+  }
+
+  /** Runs three commands that each stay below the limit of one call, until one of them fails. */
+  private void refusesTheOutputOfManyCalls() throws InterruptedException {
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var calls = new ExecutorCompletionService<Throwable>(threads);
+      for (int i = 0; i < 3; i++) {
+        calls.submit(
+            () -> catchThrowable(() -> swarm.tasks().exec("db.1", List.of("hold"), LIMIT)));
+      }
+      Throwable first = calls.take().resultNow();
+      outputReleased.countDown();
+      assertThat(first).hasMessageContaining("the collected output of all concurrent calls");
+    }
+    assertThat(swarm.tasks().exec("db.1", List.of("hold"), LIMIT).outputOrThrow())
+        .hasSize(12 << 20);
+  }
+
   private void calls() throws InterruptedException {
     holds(
         "conflicting updates and transactions",
@@ -276,6 +331,7 @@ final class BeyondLimits {
           () -> swarm.tasks().exec("db.1", List.of("wait"), Duration.ofMillis(1)));
       released.countDown();
     }
+    holds("output of all those calls together", this::refusesTheOutputOfManyCalls);
     refused(
         "output that `exec` or `runOnce` returns",
         "ExecStreams",

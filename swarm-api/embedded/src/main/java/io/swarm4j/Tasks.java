@@ -177,7 +177,8 @@ public interface Tasks {
 
   /**
    * Runs a command in a task, waits for it to end, and returns its output. The command gets no
-   * input. It is killed if its output exceeds a sixteenth of the heap, or 512 MiB.
+   * input. It is killed if its output exceeds a sixteenth of the heap, or 512 MiB, or if the output
+   * of all concurrent calls exceeds an eighth of the heap.
    *
    * @param task the id, name or unique id prefix of the task
    * @param command the executable and its arguments

@@ -1,5 +1,6 @@
 package io.swarm4j.orchestrator.internal;
 
+import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceMode;
@@ -102,7 +103,12 @@ public record Capacity(long heap, int agentBytes, boolean shared) {
   }
 
   private static int tasksOfSlot(State state) {
-    int history = state.cluster().spec().taskHistoryLimit();
+    return tasksOfSlot(state.cluster());
+  }
+
+  /** Returns the number of tasks that each slot counts with, including its history. */
+  public static int tasksOfSlot(Cluster cluster) {
+    int history = cluster.spec().taskHistoryLimit();
     return Math.clamp(
         (history < 0 ? COUNTED_HISTORY : history) + 1L, LEAST_TASKS_OF_SLOT, COUNTED_HISTORY + 1);
   }

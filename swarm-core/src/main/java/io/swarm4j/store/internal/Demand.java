@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
  * Counts what the specs of services ask for, whether or not it exists yet. The store keeps the sum
  * of all services, so that a request can be checked against the swarm's limits in constant time.
  *
- * @param replicas the replicas of replicated services
+ * @param replicas the replicas of replicated services, and the tasks that replicated jobs can run
+ *     at once
  * @param globals the number of services that have a task on each node
- * @param completions the tasks of the runs that replicated jobs keep
+ * @param completions the other tasks of the runs that replicated jobs keep
  * @param ports the published ports
  * @param virtualPorts the ports of all virtual addresses
  * @param routes the pairs of a port and a task that the port leads to
@@ -39,12 +40,22 @@ public record Demand(
       case ServiceMode.Replicated mode ->
           new Demand(mode.replicas(), 0, 0, ports, virtualPorts, routes);
       case ServiceMode.ReplicatedJob mode -> {
-        long completions = Math.min(MOST, (long) mode.totalCompletions() * keptRuns(service));
-        yield new Demand(0, 0, completions, ports, virtualPorts, routes);
+        long running = (long) concurrentTasks(spec, 0) * concurrentRuns(spec, mode);
+        long all = Math.min(MOST, (long) mode.totalCompletions() * keptRuns(service));
+        yield new Demand(running, 0, Math.max(0, all - running), ports, virtualPorts, routes);
       }
       case ServiceMode.Global _, ServiceMode.GlobalJob _ ->
           new Demand(0, 1, 0, ports, virtualPorts, routes);
     };
+  }
+
+  /**
+   * Returns the number of a job's runs whose tasks count as replicas. Queued and scheduled runs
+   * start without a request that could be refused, so all possible runs count. A job with a single
+   * task counts once, because applications declare many such jobs, and few are busy at once.
+   */
+  private static int concurrentRuns(ServiceSpec spec, ServiceMode.ReplicatedJob mode) {
+    return mode.totalCompletions() > 1 ? Math.max(1, spec.effectiveJob().concurrentRuns()) : 1;
   }
 
   private static int virtualAddresses(ServiceSpec spec) {

@@ -283,8 +283,19 @@ public final class AdmissionChain implements AutoCloseable {
     }
     if (changes.stream().anyMatch(GrowthLimits::concerns)) {
       ReadSet.unrecorded(whole, () -> checkSize(whole, changes));
+    } else if (changes.stream().anyMatch(GrowthLimits::multipliesTasks)) {
+      ReadSet.unrecorded(whole, () -> checkGrowth(whole, changes));
     }
     return result;
+  }
+
+  /**
+   * Refuses changes whose tasks or ports would not fit into this JVM.
+   *
+   * @param whole the state of all scopes, with the changes applied
+   */
+  public void checkGrowth(State whole, List<Change> changes) {
+    growth.check(whole, changes, planes.surroundings(whole));
   }
 
   private void checkSize(State whole, List<Change> changes) {

@@ -1,7 +1,10 @@
 package io.swarm4j.internal.admission;
 
 import io.swarm4j.model.Check;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.orchestrator.internal.Capacity;
@@ -25,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class GrowthLimits {
   /** Divides the limit of open files into the part that the ports of services may take. */
   private static final int FILES_PER_SOCKET = 2;
+
+  private static final String LARGER_HEAP = "give the managers a larger heap (-Xmx)";
 
   private final Capacity capacity;
   private final Eligibility eligibility;
@@ -58,7 +63,24 @@ final class GrowthLimits {
       if (largest != null) {
         checkHeap(whole, largest, estimate, budget);
       }
+      checkNodesAndHistory(whole, changes, estimate, budget);
     }
+  }
+
+  /** Checks whether a change of a node or of the swarm's settings can multiply tasks. */
+  static boolean multipliesTasks(Change change) {
+    return changesNodeSpec(change) || lengthensHistory(change);
+  }
+
+  private static boolean changesNodeSpec(Change change) {
+    return change.after() instanceof Node after
+        && !(change.before() instanceof Node before && before.spec().equals(after.spec()));
+  }
+
+  private static boolean lengthensHistory(Change change) {
+    return change.before() instanceof Cluster before
+        && change.after() instanceof Cluster after
+        && Capacity.tasksOfSlot(after) > Capacity.tasksOfSlot(before);
   }
 
   /** Checks whether a change can make a service larger. */
@@ -90,8 +112,49 @@ final class GrowthLimits {
     }
   }
 
+  /**
+   * Refuses a longer history, or a node with the tasks of further global services. A state that
+   * already exceeds the budget accepts any node, because its owner may have to replace a manager.
+   */
+  private void checkNodesAndHistory(
+      State whole, List<Change> changes, Estimate estimate, long budget) {
+    for (Change change : changes.stream().filter(GrowthLimits::multipliesTasks).toList()) {
+      double all = estimate.bytesOfAll();
+      if (all <= budget) {
+        return;
+      } else if (!(change.after() instanceof Node node)) {
+        throw new ConflictException(
+            "taskHistoryLimit cannot be raised, because "
+                + excess(whole, all, budget)
+                + "; reduce a service, or "
+                + LARGER_HEAP);
+      } else if (all - estimate.bytesOn(node) + estimate.bytesOn((Node) change.before())
+          <= budget) {
+        throw new ConflictException(
+            "node "
+                + node.hostname()
+                + " would get too many tasks of global services, because "
+                + excess(whole, all, budget)
+                + "; reduce or constrain a service, or "
+                + LARGER_HEAP);
+      }
+    }
+  }
+
+  private String excess(State whole, double all, long budget) {
+    return "the tasks and ports of all services may take "
+        + (budget >> 20)
+        + " MiB of the manager's heap of "
+        + (capacity.heap() >> 20)
+        + " MiB, which is enough for "
+        + capacity.replicas(whole)
+        + " replicas in total, and would take "
+        + (long) Math.ceil(all / (1 << 20))
+        + " MiB";
+  }
+
   private void checkHeap(State whole, Service service, Estimate estimate, long budget) {
-    double all = whole.services().stream().mapToDouble(estimate::bytes).sum();
+    double all = estimate.bytesOfAll();
     if (all <= budget) {
       return;
     }
@@ -101,15 +164,10 @@ final class GrowthLimits {
     String remedy =
         "a smaller service "
             + service.name()
-            + ", because the tasks and ports of all services may take "
-            + (budget >> 20)
-            + " MiB of the manager's heap of "
-            + (capacity.heap() >> 20)
-            + " MiB, which is enough for "
-            + capacity.replicas(whole)
-            + " replicas, and would take "
-            + (long) Math.ceil(all / (1 << 20))
-            + " MiB; reduce this or another service, or give the managers a larger heap (-Xmx)";
+            + ", because "
+            + excess(whole, all, budget)
+            + "; reduce this or another service, or "
+            + LARGER_HEAP;
     if (byPorts) {
       throw refusal("endpoint.ports", own.ports() + " ports", remedy);
     }
@@ -174,6 +232,20 @@ final class GrowthLimits {
 
     double bytes(Service service) {
       return bytes(Demand.of(service), nodes(service));
+    }
+
+    double bytesOfAll() {
+      return state.services().stream().mapToDouble(this::bytes).sum();
+    }
+
+    /** Returns the bytes that the tasks of global services take on a node. */
+    double bytesOn(@Nullable Node node) {
+      long globals =
+          state.services().stream()
+              .filter(service -> node != null && eligibility.allows(service.spec(), node))
+              .mapToLong(service -> Demand.of(service).globals())
+              .sum();
+      return bytes(new Demand(0, globals, 0, 0, 0, 0), 1);
     }
 
     int nodes(Service service) {

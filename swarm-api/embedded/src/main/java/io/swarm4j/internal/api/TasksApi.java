@@ -108,10 +108,10 @@ public record TasksApi(Host host) implements Tasks {
 
   @Override
   public ExecResult exec(String task, List<String> command, Duration timeout) {
-    CollectedOutput collected =
-        new CollectedOutput("call exec with ExecStreams that write to a file");
-    return collected.result(
-        run(task, ExecSpec.of(command).withStdin(false), collected.streams(), timeout));
+    try (var collected = new CollectedOutput("call exec with ExecStreams that write to a file")) {
+      return collected.result(
+          run(task, ExecSpec.of(command).withStdin(false), collected.streams(), timeout));
+    }
   }
 
   @Override

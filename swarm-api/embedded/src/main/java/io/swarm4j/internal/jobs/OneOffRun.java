@@ -135,6 +135,7 @@ final class OneOffRun implements LogReceiver {
         }
       } finally {
         Closeables.quietly(reading);
+        log.collected.close();
       }
     }
     JobRun run = endedRun(host.known(), id);

@@ -95,7 +95,7 @@ public record ManagerRpcService(
 
   @Override
   public CompletionStage<Admission> join(JoinRequest request) {
-    return joins.join(request);
+    return joins.join(request, chain);
   }
 
   @Override

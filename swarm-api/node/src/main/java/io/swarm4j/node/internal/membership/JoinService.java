@@ -4,6 +4,7 @@ import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.formation.internal.MemberReplacement;
+import io.swarm4j.internal.admission.AdmissionChain;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.Authority.JoinSecret;
 import io.swarm4j.model.Cluster;
@@ -28,6 +29,7 @@ import io.swarm4j.security.CertificateIssuer;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.JoinToken;
 import io.swarm4j.security.NodeIdentity;
+import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.util.Comparator;
@@ -79,10 +81,10 @@ public final class JoinService {
   }
 
   /** Admits a node that presents a valid join token, and issues its certificate. */
-  public CompletionStage<Admission> join(JoinRequest request) {
+  public CompletionStage<Admission> join(JoinRequest request, AdmissionChain chain) {
     return manager
         .control()
-        .submit(tx -> admit(tx, request))
+        .submit(tx -> admit(tx, request, chain))
         .thenCompose(node -> admission(node, request.request(), request.availability()));
   }
 
@@ -124,7 +126,7 @@ public final class JoinService {
                 DataPlanes.ipVersions(view(), node.id())));
   }
 
-  private Node admit(Transaction tx, JoinRequest request) {
+  private Node admit(Transaction tx, JoinRequest request, AdmissionChain chain) {
     NodeId earlier = admitted.get(request.request());
     Node known = earlier == null ? null : tx.node(earlier);
     if (known != null) {
@@ -153,6 +155,7 @@ public final class JoinService {
     }
     NodeSpec spec = NodeSpec.of(used.role()).withAvailability(request.availability());
     Node node = tx.put(newNode(tx, HostNames.require(request.hostname()), spec, ""));
+    chain.checkGrowth(tx, List.of(new Change(null, node)));
     admitted.put(request.request(), node.id());
     return node;
   }
