@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -42,7 +43,7 @@ final class GrowthBench {
     List<Measurement> rows = new ArrayList<>();
     for (String step : small.getFirst().keySet()) {
       double[] ratios = new double[small.size()];
-      Arrays.setAll(ratios, i -> large.get(i).get(step).millis() / small.get(i).get(step).millis());
+      Arrays.setAll(ratios, i -> millis(large.get(i), step) / millis(small.get(i), step));
       double megabytes = median(large, step, Cost::megabytes);
       String details =
           "memory "
@@ -63,6 +64,10 @@ final class GrowthBench {
               details));
     }
     return rows;
+  }
+
+  private static double millis(Map<String, Cost> run, String step) {
+    return Objects.requireNonNull(run.get(step)).millis();
   }
 
   private static double median(
