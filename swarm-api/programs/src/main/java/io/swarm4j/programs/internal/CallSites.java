@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
@@ -205,26 +206,23 @@ final class CallSites {
     int version = file.getInt(VERSION);
     byte[] bytes = file.putInt(VERSION, ClassFile.latestMajorVersion()).array();
 
-    List<Call> unseen = new ArrayList<>(calls);
-    ClassTransform redirections =
-        calls.stream()
-            .map(call -> redirect(call, unseen))
-            .reduce(ClassTransform::andThen)
-            .orElseThrow();
-    bytes = classFiles.transformClass(classFiles.parse(bytes), redirections);
-    if (!unseen.isEmpty()) {
-      throw new IllegalStateException(
-          "the JDK's class " + type + " does not call " + unseen.getFirst().called());
+    for (Call call : calls) {
+      AtomicBoolean found = new AtomicBoolean();
+      bytes = classFiles.transformClass(classFiles.parse(bytes), redirect(call, found));
+      if (!found.get()) {
+        throw new IllegalStateException(
+            "the JDK's class " + type + " does not call " + call.called());
+      }
     }
     entries.put(folder + type, ByteBuffer.wrap(bytes).putInt(VERSION, version).array());
   }
 
-  private static ClassTransform redirect(Call call, List<Call> unseen) {
+  private static ClassTransform redirect(Call call, AtomicBoolean found) {
     return ClassTransform.transformingMethodBodies(
         method -> method.methodName().stringValue().matches(call.callers()),
         (code, element) -> {
           if (element instanceof InvokeInstruction invoked && call.matches(invoked)) {
-            unseen.remove(call);
+            found.set(true);
             call.hook().callFrom(code);
           } else {
             code.with(element);
