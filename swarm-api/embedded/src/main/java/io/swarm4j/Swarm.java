@@ -18,6 +18,7 @@ import io.swarm4j.internal.SwarmOptionsBuilder;
 import io.swarm4j.internal.admission.QuotaReport;
 import io.swarm4j.internal.api.ClusterApi;
 import io.swarm4j.internal.api.ConfigsApi;
+import io.swarm4j.internal.api.DoctorApi;
 import io.swarm4j.internal.api.ImagesApi;
 import io.swarm4j.internal.api.NetworksApi;
 import io.swarm4j.internal.api.NodesApi;
@@ -536,7 +537,7 @@ public final class Swarm implements AutoCloseable {
    * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
    */
   public Doctor doctor() {
-    return engine.requireOperator("the doctor").doctor();
+    return engine.requireOperator("the doctor").singleton(DoctorApi.class, DoctorApi::new);
   }
 
   /**

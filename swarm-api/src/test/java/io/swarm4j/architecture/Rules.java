@@ -36,6 +36,7 @@ final class Rules {
 
   private static final String[] JDK_AND_ANNOTATIONS = {
     "java..",
+    "com.sun.management..",
     "javax.crypto..",
     "javax.naming..",
     "javax.net.ssl..",

@@ -5,7 +5,6 @@ import io.swarm4j.Jobs;
 import io.swarm4j.PortProblem;
 import io.swarm4j.internal.admission.AdmissionChain;
 import io.swarm4j.internal.admission.SpecValidator;
-import io.swarm4j.internal.api.DoctorApi;
 import io.swarm4j.internal.api.FirstFailures;
 import io.swarm4j.internal.api.OptimisticUpdates;
 import io.swarm4j.internal.api.TaskAccess;
@@ -80,7 +79,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   private final RequestIds requestIds;
   private final PlacementModels placement;
   private final OptimisticUpdates updates = new OptimisticUpdates(this);
-  private final DoctorApi doctor = new DoctorApi(this);
+  private final Map<Class<?>, Object> singletons = new ConcurrentHashMap<>();
   private final ServiceEntries serviceEntries = new ServiceEntries();
   private final StateAccess state;
   private final NodeAccess nodes;
@@ -393,8 +392,9 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     return updates;
   }
 
-  public DoctorApi doctor() {
-    return doctor;
+  /** Returns this host's only instance of an API class whose callers share state. */
+  public <T> T singleton(Class<T> type, Function<Host, T> create) {
+    return type.cast(singletons.computeIfAbsent(type, _ -> create.apply(this)));
   }
 
   public ServiceEntries serviceEntries() {

@@ -11,12 +11,14 @@ import io.swarm4j.engine.Caller;
 import io.swarm4j.engine.ClientCertificates;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Notice;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ScopeRole;
+import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.network.dataplane.Difference;
@@ -30,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -203,8 +206,22 @@ class OperatorCommandsTest {
       node.init();
       Swarm swarm = node.swarm();
       swarm.networks().create(NetworkSpecBuilder.builder().name("front").build());
-      ServiceSpec web = ServiceSpec.of("web", "app").withNetwork("front").withReplicas(300);
-      swarm.services().create(web.withConstraint("node.hostname==none"));
+      ServiceSpec web =
+          ServiceSpec.of("web", "app").withNetwork("front").withConstraint("node.hostname==none");
+      swarm.services().create(web.withName("filler"));
+      assertThat(
+              swarm.await(
+                  view -> !view.networkNamed("front").pools().isEmpty(), Duration.ofSeconds(60)))
+          .isTrue();
+      // Two virtual addresses and these tasks fill the network. A job's task counts only when it
+      // runs.
+      swarm.services().scale("filler", 251);
+      swarm
+          .services()
+          .create(
+              web.withMode(new ServiceMode.ReplicatedJob(1, 1))
+                  .withJob(JobPolicy.AT_ONCE.withOnRequest(true)));
+      swarm.jobs().run("web", Map.of());
       assertThat(
               swarm.await(
                   view ->

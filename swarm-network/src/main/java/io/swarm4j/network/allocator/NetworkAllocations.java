@@ -216,8 +216,8 @@ final class NetworkAllocations {
     List<Subnet> v6 = cluster.addressPools().stream().filter(p -> !p.address().isV4()).toList();
     boolean hasV4 = pools.stream().anyMatch(pool -> pool.subnet().address().isV4());
     if (!hasV4 && !v4.isEmpty()) {
-      AddressDemand demand =
-          new AddressDemand(state, options, (spec, node) -> spec.task().placement().allows(node));
+      // The allocator does not know the placement filters, so it leaves room for every node.
+      AddressDemand demand = new AddressDemand(state, options, (_, _) -> true);
       Shortage shortage =
           add(network, pools, demand.nextSubnet(subnets, network), v4, cluster.subnetPrefix());
       if (shortage != null) {
