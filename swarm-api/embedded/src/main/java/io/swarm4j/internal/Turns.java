@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -103,7 +104,7 @@ public final class Turns implements AutoCloseable {
               return request.apply(own);
             })
         .whenComplete((_, failure) -> {
-          lapse.get().cancel();
+          Objects.requireNonNull(lapse.get()).cancel();
           end.accept(failure == null || !(Failures.cause(failure) instanceof UnavailableException));
         });
   }
