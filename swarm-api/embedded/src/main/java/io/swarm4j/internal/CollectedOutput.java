@@ -39,7 +39,7 @@ public final class CollectedOutput implements AutoCloseable {
         exitCode, output.toString(StandardCharsets.UTF_8), errors.toString(StandardCharsets.UTF_8));
   }
 
-  /** Returns the share of the heap to other calls. Later writes fail. */
+  /** Releases the reserved bytes for other calls. Later writes fail. */
   @Override
   public synchronized void close() {
     closed = true;

@@ -36,9 +36,9 @@ public final class VoterFiles {
   }
 
   /**
-   * Deletes the list of founders that Ratis writes when it starts without stored voters. Ratis
-   * would refuse other founders, or use that list when it is given none, but the member's own files
-   * decide that. Version 0.12.0 also refuses a directory with that file.
+   * Deletes the list of founders that Ratis writes when it starts without stored voters. With that
+   * list, Ratis would refuse other founders, although only the member's own files decide who the
+   * founders are. Version 0.12.0 also refuses a directory with that file.
    */
   public static void deleteFounders(Path group) throws IOException {
     for (String name : List.of("raft-meta.bootstrap", "raft-meta.bootstrap.tmp")) {
