@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UnavailableException;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -99,5 +101,15 @@ class RunOnceTest {
     caller.interrupt();
 
     assertThatThrownBy(run::get).hasCauseInstanceOf(UnavailableException.class);
+  }
+
+  @RepeatedTest(10)
+  void anInterruptDuringTheCreationOfTheJobLeavesNoJob() {
+    Thread.currentThread().interrupt();
+
+    assertThatThrownBy(() -> run("hangs", LIMIT)).isInstanceOf(UnavailableException.class);
+    assertThat(Thread.interrupted()).isTrue();
+    // This write follows a creation that is still under way.
+    swarm.networks().create(NetworkSpec.overlay("later"));
   }
 }

@@ -71,13 +71,15 @@ final class OneOffRun implements LogReceiver {
             .withRestart(RestartPolicy.RestartCondition.NONE)
             .withJob(JobPolicy.builder().deadline(timeout).build());
     Services services = new ServicesApi(host, host.registry(), false);
-    ServiceId id = services.create(job).id();
+    CompletionStage<Service> creation = services.createAsync(job);
     Duration cleanup = CLEANUP.plus(job.task().container().effectiveStopGrace());
     try {
-      return follow(host, id, job.name(), timeout, cleanup);
+      return follow(host, host.join(creation).id(), job.name(), timeout, cleanup);
     } finally {
       boolean interrupted = Thread.interrupted();
       try {
+        // An interrupt may have ended the wait for the creation, which then goes on.
+        ServiceId id = host.join(creation).id();
         services.remove(id.toString());
         await(host, view -> view.service(id) == null, cleanup);
       } finally {
