@@ -17,11 +17,12 @@ public final class EngineThreads {
    * in line.
    */
   public static BlockingWork ordinary(Time time, String name, Loop loop, EngineAddress engine) {
+    return new BlockingWork(forCalls(time, name, engine), name, loop);
+  }
+
+  static ThreadFactory forCalls(Time time, String name, EngineAddress engine) {
     // A read from a named pipe is a native call, which would occupy a carrier thread.
-    return new BlockingWork(
-        Transports.isPipe(engine) ? time.newThreads(name) : time.newVirtualThreads(name),
-        name,
-        loop);
+    return Transports.isPipe(engine) ? time.newThreads(name) : time.newVirtualThreads(name);
   }
 
   /**

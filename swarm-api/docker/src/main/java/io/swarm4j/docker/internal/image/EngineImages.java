@@ -13,6 +13,7 @@ import io.swarm4j.docker.RegistryCredentials;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.RegistryLogins;
+import io.swarm4j.docker.internal.client.SharedReads;
 import io.swarm4j.docker.internal.client.StoredLogins;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Payload;
@@ -73,6 +74,10 @@ public final class EngineImages {
   private final PullWatch watch;
   private final SlowPulls slowPulls;
   private final PulledImages pulled;
+  private final SharedReads<Optional<InspectImageResponse>> inspections;
+  private final SharedReads<Optional<List<ImageStore.Image>>> lists;
+  private final SharedReads<List<ImageStore.Event>> events;
+  private final SharedReads<Optional<Instant>> clock;
 
   private final Supplier<String> node;
 
@@ -89,6 +94,10 @@ public final class EngineImages {
     this.slowPulls = new SlowPulls(time);
     this.engine = engine;
     this.store = new ImageStore(engine);
+    this.inspections = new SharedReads<>(time, engine.address(), store::find);
+    this.lists = new SharedReads<>(time, engine.address(), _ -> store.images());
+    this.events = new SharedReads<>(time, engine.address(), _ -> store.events(time.now()));
+    this.clock = new SharedReads<>(time, engine.address(), _ -> store.clock());
     this.time = time;
     this.policy = policy;
     this.logins = new RegistryLogins(credentials, StoredLogins.ofUser());
@@ -337,8 +346,8 @@ public final class EngineImages {
     Instant now = time.now();
     // The images are listed first, so that the events explain every image in the list.
     Optional<List<ImageStore.Image>> present =
-        pulled.hasUnsettledPulls() ? store.images() : Optional.empty();
-    pulled.review(store.events(time.now()));
+        pulled.hasUnsettledPulls() ? lists.get() : Optional.empty();
+    pulled.review(events.get());
     present.ifPresent(images -> pulled.settle(images, now, engine.pullLimit()));
   }
 
@@ -367,7 +376,7 @@ public final class EngineImages {
     PulledImages.Pull pull = pulled.begin(image, scope, !tried.isEmpty(), former, time.now());
     Download download = new Download(image, platformOf(service), progress, cancel, logsProgress);
     try {
-      pulled.listed(pull, store.images().orElse(null));
+      pulled.listed(pull, lists.get().orElse(null));
       Optional<String> id;
       String denial;
       pulled.preparing().readLock().unlock();
@@ -382,7 +391,7 @@ public final class EngineImages {
         pulled.preparing().readLock().lock();
       }
       if (id.isPresent()) {
-        Instant at = store.clock().orElseGet(time::now);
+        Instant at = clock.get().orElseGet(time::now);
         review();
         PulledImages.Proof granted =
             tried.isEmpty() ? PulledImages.Proof.PUBLIC : PulledImages.Proof.LOGIN;
@@ -460,7 +469,7 @@ public final class EngineImages {
 
   private Optional<InspectImageResponse> sought(String image) {
     try {
-      return find(image);
+      return inspections.get(image);
     } catch (DockerException refused) {
       throw failure(image, EngineFailures.text(refused), refused);
     }
