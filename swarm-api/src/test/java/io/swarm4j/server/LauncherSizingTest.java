@@ -214,9 +214,31 @@ class LauncherSizingTest {
 
   @ParameterizedTest
   @CsvSource({
+    "0, kernel, true",
+    "0-1, kernel, true",
+    "0-1, user-space, false",
+    "0-15, kernel, false"
+  })
+  void aManagerWithAmpleMemoryLosesTheOptimizingCompilerOnlyOnFewCpus(
+      String cpus, String plane, boolean loses) throws Exception {
+    write("sys/devices/system/cpu/online", cpus + "\n");
+
+    assertThat(flags("--data manager --data-plane " + plane, Map.of()).contains(CLIENT_COMPILER))
+        .isEqualTo(loses);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"node --data manager", "node --data worker", "doctor"})
+  void everyCommandHasCompactObjectHeaders(String command) throws Exception {
+    assertThat(launch(command, Map.of())).contains("-XX:+UseCompactObjectHeaders");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "SWARM_JAVA_OPTS, -XX:+UseG1GC, -XX:+UseSerialGC",
     "JAVA_TOOL_OPTIONS, -XX:+UseZGC, -XX:NewRatio=5",
     "JDK_JAVA_OPTIONS, -Xms1g, -Xms32m",
+    "JAVA_TOOL_OPTIONS, -XX:-UseCompactObjectHeaders, -XX:+UseCompactObjectHeaders",
     "JDK_JAVA_OPTIONS, -XX:+UsePerfData, -XX:-UsePerfData",
     "JDK_JAVA_OPTIONS, @flags, -XX:+UseSerialGC",
     "SWARM_JAVA_OPTS, -Xmx30m, -Xms32m",
