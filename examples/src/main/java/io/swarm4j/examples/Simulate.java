@@ -2,7 +2,7 @@ package io.swarm4j.examples;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.swarm4j.internal.SimulatedEngine;
+import io.swarm4j.internal.ScenarioEngine;
 import io.swarm4j.sim.Scenario;
 import io.swarm4j.sim.Scenarios;
 import io.swarm4j.sim.Simulation;
@@ -115,7 +115,7 @@ final class Simulate implements Callable<Integer> {
       List<Future<Outcome>> outcomes = new ArrayList<>();
       for (Job job : jobs) {
         outcomes.add(
-            pool.submit(() -> new Simulation(new SimulatedEngine(), job.scenario).run(job.seed)));
+            pool.submit(() -> new Simulation(new ScenarioEngine(), job.scenario).run(job.seed)));
       }
       for (int i = 0; i < jobs.size(); i++) {
         Job job = jobs.get(i);
@@ -141,7 +141,7 @@ final class Simulate implements Callable<Integer> {
 
   private static void explain(Job job, Outcome outcome, int count) {
     if (count <= MAX_EXPLAINED) {
-      System.out.println(new Simulation(new SimulatedEngine(), job.scenario).explain(outcome));
+      System.out.println(new Simulation(new ScenarioEngine(), job.scenario).explain(outcome));
     } else {
       System.out.printf(
           Locale.ROOT,

@@ -4,7 +4,6 @@ import io.swarm4j.agent.ImageNames;
 import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.internal.ProgramSpec;
 import io.swarm4j.internal.ProgramSpec.Kind;
-import io.swarm4j.internal.SwarmInternals;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
@@ -44,7 +43,7 @@ public final class Program {
   private final ProgramSpec spec;
 
   static {
-    SwarmInternals.installPrograms(program -> program.spec);
+    ProgramSpec.install(program -> program.spec);
   }
 
   private Program(ProgramSpec spec) {

@@ -7,7 +7,7 @@ import io.swarm4j.agent.internal.CopyFacts;
 import io.swarm4j.agent.internal.FileRequest;
 import io.swarm4j.agent.internal.VolumeStorage;
 import io.swarm4j.internal.admission.CronCalendar;
-import io.swarm4j.internal.jobs.CallQueue;
+import io.swarm4j.internal.jobs.CallTickets;
 import io.swarm4j.internal.workers.WorkerPauses;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Cluster;
@@ -203,9 +203,9 @@ final class SampleRecords {
             .withMeta(Meta.NEW.in("acme"));
     Map<String, String> parameters = new TreeMap<>(Map.of("CITY", "Köln", "EMPTY", ""));
     Constructor<?> ticket =
-        Class.forName(CallQueue.class.getName() + "$Ticket").getDeclaredConstructors()[0];
+        Class.forName(CallTickets.class.getName() + "$Ticket").getDeclaredConstructors()[0];
     ticket.setAccessible(true);
-    call(CallQueue.class, "add", tx, job, "3f9a", ticket.newInstance(NOW, "alice", parameters));
+    call(CallTickets.class, "add", tx, job, "3f9a", ticket.newInstance(NOW, "alice", parameters));
 
     Service hourly = job.withSpec(ServiceSpec.of("Import", "app").withSchedule("0 * * * *"));
     new RunBacklog(CronCalendar.INSTANCE)

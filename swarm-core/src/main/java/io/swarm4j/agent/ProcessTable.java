@@ -1,9 +1,5 @@
 package io.swarm4j.agent;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.IOException;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -50,19 +46,6 @@ public record ProcessTable(List<String> titles, List<List<String>> rows) {
   private static String clock(Duration time) {
     return String.format(
         Locale.ROOT, "%02d:%02d:%02d", time.toHours(), time.toMinutesPart(), time.toSecondsPart());
-  }
-
-  /** Writes the table as lines of tab-separated values, starting with the column titles. */
-  void writeTo(OutputStream out) throws IOException {
-    StringBuilder text = new StringBuilder(line(titles));
-    rows.forEach(row -> text.append(line(row)));
-    out.write(text.toString().getBytes(UTF_8));
-    out.flush();
-  }
-
-  private static String line(List<String> cells) {
-    return String.join("\t", cells.stream().map(cell -> cell.replaceAll("\\s", " ")).toList())
-        + "\n";
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.swarm4j.agent;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.swarm4j.agent.internal.FileRequest;
 import io.swarm4j.agent.internal.PublishedPorts;
 import io.swarm4j.agent.internal.UsageRequest;
@@ -14,6 +16,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Failures;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -193,7 +196,7 @@ final class TaskStreams {
             .processes(command.subList(1, command.size()))
             .thenApply(table -> {
               try {
-                table.writeTo(streams.stdout());
+                write(table, streams.stdout());
                 return 0;
               } catch (IOException gone) {
                 throw new UncheckedIOException(gone);
@@ -243,5 +246,18 @@ final class TaskStreams {
 
     /** Cancels the stream without sending a final message. */
     void cancel();
+  }
+
+  /** Writes the table as lines of tab-separated values, starting with the column titles. */
+  private static void write(ProcessTable table, OutputStream out) throws IOException {
+    StringBuilder text = new StringBuilder(line(table.titles()));
+    table.rows().forEach(row -> text.append(line(row)));
+    out.write(text.toString().getBytes(UTF_8));
+    out.flush();
+  }
+
+  private static String line(List<String> cells) {
+    return String.join("\t", cells.stream().map(cell -> cell.replaceAll("\\s", " ")).toList())
+        + "\n";
   }
 }

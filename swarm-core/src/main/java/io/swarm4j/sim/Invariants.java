@@ -16,8 +16,8 @@ public final class Invariants {
   private Invariants() {}
 
   /**
-   * Returns new instances of the core orchestrator's invariants. Some of them remember earlier
-   * commits, so use each list for one swarm only.
+   * Returns new instances of the orchestrator's invariants. Some of them remember earlier commits,
+   * so use each list for one swarm only.
    */
   public static List<Invariant> ofCore() {
     return List.of(

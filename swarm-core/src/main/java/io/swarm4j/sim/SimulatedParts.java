@@ -15,9 +15,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Supplies a simulated swarm with the orchestrator components that live outside the core module,
- * such as the scheduler and the allocator. Tests can also override its methods to observe these
- * components or to inject defects.
+ * Supplies a simulated swarm with its reconcilers. Tests can also override its methods to observe
+ * these components or to inject defects.
  */
 public interface SimulatedParts {
 
@@ -105,13 +104,5 @@ public interface SimulatedParts {
    */
   default boolean isConverged(View view, Service service, Instant now) {
     return false;
-  }
-
-  /**
-   * Returns new instances of the invariants to check in addition to {@link Invariants#ofCore()}. By
-   * default there are none.
-   */
-  default List<Invariant> invariants() {
-    return List.of();
   }
 }

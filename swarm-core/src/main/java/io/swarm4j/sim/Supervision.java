@@ -61,7 +61,6 @@ final class Supervision {
     this.wire = new WireRules(cluster, this::breach);
     this.convergence = new ConvergenceInvariants(cluster, this::breach);
     invariants.addAll(Invariants.ofCore());
-    invariants.addAll(options.parts().invariants());
   }
 
   /**
@@ -77,7 +76,6 @@ final class Supervision {
     convergence = new ConvergenceInvariants(cluster, this::breach);
     invariants.clear();
     invariants.addAll(Invariants.ofCore());
-    invariants.addAll(cluster.options().parts().invariants());
   }
 
   /** Wraps a manager's reconcilers so that any exception they throw is reported as a violation. */

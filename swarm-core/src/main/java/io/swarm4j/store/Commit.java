@@ -17,36 +17,9 @@ import java.util.List;
  */
 @Internal
 public record Commit(
-    long revision, Instant at, List<Long> requests, List<Change> changes, View before, View after) {
-
-  /**
-   * Returns a copy of this commit whose {@code before} and {@code after} states do not contain the
-   * swarm's change history. A caller can retain the copy without keeping expired history entries in
-   * memory.
-   */
-  Commit withoutHistory() {
-    return new Commit(
-        revision,
-        at,
-        requests,
-        changes,
-        StoredHistory.forgotten(before),
-        StoredHistory.forgotten(after));
-  }
-
-  /**
-   * Returns a copy of this commit whose {@code before} and {@code after} states do not contain the
-   * receipts of requests. A caller can retain the copy without keeping earlier versions of the
-   * large map of receipts in memory. The list of changes still includes the changes to receipts.
-   */
-  Commit withoutReceipts() {
-    return new Commit(
-        revision, at, requests, changes, withoutReceipts(before), withoutReceipts(after));
-  }
-
-  private static View withoutReceipts(View state) {
-    return state.objectTables().records().receipts().isEmpty()
-        ? state
-        : state.withSameConfinement(new View(state.tables().withoutReceipts()));
-  }
-}
+    long revision,
+    Instant at,
+    List<Long> requests,
+    List<Change> changes,
+    View before,
+    View after) {}

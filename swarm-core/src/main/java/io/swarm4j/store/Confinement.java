@@ -63,7 +63,7 @@ public final class Confinement {
    * scopes to a tenant.
    */
   public static View whole(View view) {
-    return view.whole();
+    return TableView.inside(view).whole();
   }
 
   /**
@@ -107,7 +107,9 @@ public final class Confinement {
    * must not expose the detailed nodes to a tenant.
    */
   public static View withNodes(View view) {
-    return view.rule().isTenant() ? view.under(new Confinement(view.confinedTo(), true)) : view;
+    return TableView.inside(view).rule().isTenant()
+        ? TableView.inside(view).under(new Confinement(view.confinedTo(), true))
+        : view;
   }
 
   /**
@@ -160,12 +162,15 @@ public final class Confinement {
   }
 
   private static Commit of(Commit commit, @Nullable ScopeId id) {
-    if (id == null && !commit.before().hasScopes() && !commit.after().hasScopes()) {
+    if (id == null
+        && !TableView.inside(commit.before()).hasScopes()
+        && !TableView.inside(commit.after()).hasScopes()) {
       return commit;
     }
     View before = of(commit.before(), id);
     View after = of(commit.after(), id);
-    Confinement rule = (id == null || after.scope(id) != null ? after : before).rule();
+    Confinement rule =
+        TableView.inside(id == null || after.scope(id) != null ? after : before).rule();
     return new Commit(
         commit.revision(), commit.at(), List.of(), rule.changes(commit.changes()), before, after);
   }

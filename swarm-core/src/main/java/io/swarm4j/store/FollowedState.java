@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class FollowedState implements AutoCloseable {
-  private final ChangeFeed feed = ChangeFeed.small();
+  private final CommitRing feed = CommitRing.small();
   private volatile View view = View.EMPTY;
   private @Nullable Following source;
 
@@ -95,7 +95,7 @@ public final class FollowedState implements AutoCloseable {
     View before = view;
     LogEntry entry = new LogEntry(0, before.revision() + 1, Instant.EPOCH, puts, deletes);
     // Drops the change history from the new state, because only managers keep it.
-    View after = StoredHistory.forgotten(before.after(entry));
+    View after = StoredHistory.forgotten(entry.appliedTo(before));
     Map<Id, Change> changes = new LinkedHashMap<>();
     puts.forEach(put -> changes.put(put.id(), new Change(before.object(put.id()), put)));
     for (Id id : deletes) {

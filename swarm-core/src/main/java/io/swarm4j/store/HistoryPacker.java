@@ -41,7 +41,7 @@ public final class HistoryPacker implements Consumer<Commit>, AutoCloseable {
 
   @Override
   public synchronized void accept(Commit commit) {
-    Chronicle history = commit.after().tables().chronicle();
+    Chronicle history = TableView.inside(commit.after()).tables().chronicle();
     newest = history;
     if (closed || !history.hasBatchToPack()) {
       return;

@@ -53,4 +53,11 @@ public record LogEntry(
   public int size() {
     return puts.size() + deletes.size();
   }
+
+  /** Returns the state that results from applying this committed entry to a view. */
+  public View appliedTo(View view) {
+    StoreTransaction tx = new StoreTransaction(view, at(), Integer.MAX_VALUE);
+    tx.replay(this);
+    return TableView.inside(view).withSameConfinement(tx.result(tx.netChanges(), authors()));
+  }
 }

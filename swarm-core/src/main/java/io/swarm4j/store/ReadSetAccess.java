@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ReadSetAccess implements ReadSet.Access {
   @Override
   public View recording(View view, ReadSet reads) {
-    return new View(view.tables(), reads);
+    return TableView.viewOf(TableView.inside(view).tables(), reads);
   }
 
   @Override

@@ -38,16 +38,19 @@ public final class Rewind {
    * it, newest first.
    */
   public Rewind(View startState) {
-    this.startState = startState.whole();
+    this.startState = TableView.inside(startState).whole();
     this.seen = startState;
     this.first = StoredHistory.since(startState);
-    this.steps = startState.tables().chronicle().newestFirst();
+    this.steps = TableView.inside(startState).tables().chronicle().newestFirst();
     advance();
   }
 
   private void advance() {
     Step step = steps.hasNext() ? steps.next() : null;
-    next = step != null && seen.rule().isTenant() && step.revision() <= first ? null : step;
+    next =
+        step != null && TableView.inside(seen).rule().isTenant() && step.revision() <= first
+            ? null
+            : step;
   }
 
   /**
@@ -93,7 +96,7 @@ public final class Rewind {
           garbage);
     }
     advance();
-    if (!seen.rule().isNone()) {
+    if (!TableView.inside(seen).rule().isNone()) {
       changes.removeIf(change -> !change.latest().scope().equals(seen.confinedTo()));
     }
     return changes;
@@ -104,7 +107,7 @@ public final class Rewind {
    * far. Returns null if the object did not exist then, or is not visible in the caller's scope.
    */
   public @Nullable StoreObject object(Id id) {
-    return seen.rule().visible(stored(id));
+    return TableView.inside(seen).rule().visible(stored(id));
   }
 
   private @Nullable StoreObject stored(Id id) {
@@ -119,7 +122,9 @@ public final class Rewind {
    * @param revision the revision that the returned state reports
    */
   public View state(long revision) {
-    return seen.withSameConfinement(StoreTransaction.past(startState.tables(), revision, past));
+    return TableView.inside(seen)
+        .withSameConfinement(
+            StoreTransaction.past(TableView.inside(startState).tables(), revision, past));
   }
 
   /**
@@ -127,8 +132,10 @@ public final class Rewind {
    * the tasks' last changes as they were at {@code time}.
    */
   public View state(long revision, Instant time) {
-    View then = StoreTransaction.past(startState.tables(), revision, past);
-    return seen.withSameConfinement(
-        StoreTransaction.past(then.tables(), revision, PastProgress.at(time, then)));
+    View then = StoreTransaction.past(TableView.inside(startState).tables(), revision, past);
+    return TableView.inside(seen)
+        .withSameConfinement(
+            StoreTransaction.past(
+                TableView.inside(then).tables(), revision, PastProgress.at(time, then)));
   }
 }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,7 +41,7 @@ public final class Store implements AutoCloseable {
 
   private final Loop loop;
   private final Log log;
-  private final ChangeFeed feed = new ChangeFeed();
+  private final CommitRing feed = new CommitRing();
   private final ArrayDeque<Pending> inFlight = new ArrayDeque<>();
   private final List<Consumer<Commit>> listeners = new ArrayList<>();
   private final List<Leadership> leadershipListeners = new ArrayList<>();
@@ -51,7 +52,7 @@ public final class Store implements AutoCloseable {
   private volatile View committed = View.EMPTY;
   private volatile @Nullable UnavailableException failure;
   private View head = View.EMPTY;
-  private volatile StoreCounts counts = StoreCounts.NONE;
+  private volatile StoreCounts counts = new StoreCounts(0, Duration.ZERO, 0, Map.of(), 0);
   private long newestTerm; // The newest term in the applied part of the log.
   private long ledTerm; // The term in which this manager leads, or last led.
   private boolean leading;
@@ -119,8 +120,19 @@ public final class Store implements AutoCloseable {
     return counts;
   }
 
+  private void count(int commits, Duration time, int elections) {
+    StoreCounts before = counts;
+    counts =
+        new StoreCounts(
+            before.commits() + commits,
+            before.commitTime().plus(time),
+            before.elections() + elections,
+            Map.of(),
+            0);
+  }
+
   /** Returns the feed of committed changes. May be called on any thread. */
-  public ChangeFeed feed() {
+  public CommitRing feed() {
     return feed;
   }
 
@@ -264,7 +276,7 @@ public final class Store implements AutoCloseable {
         && first.entry.revision() == entry.revision()
         && first.entry.term() == entry.term()) {
       inFlight.remove();
-      counts = counts.committed(Duration.between(entry.at(), loop.now()));
+      count(1, Duration.between(entry.at(), loop.now()), 0);
       publish(commit(entry, first.changes, first.result));
       first.done.complete(null);
       return;
@@ -379,7 +391,7 @@ public final class Store implements AutoCloseable {
         newestTerm = Math.max(newestTerm, newTerm);
         ledTerm = newTerm;
         leading = true;
-        counts = counts.elected();
+        count(0, Duration.ZERO, 1);
         leadershipListeners.forEach(Leadership::gained);
       });
     }

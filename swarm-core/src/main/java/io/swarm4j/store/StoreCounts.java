@@ -22,18 +22,9 @@ public record StoreCounts(
     long elections,
     Map<String, Long> refusedWrites,
     int differingManagers) {
-  static final StoreCounts NONE = new StoreCounts(0, Duration.ZERO, 0, Map.of(), 0);
 
   /** Creates the counters with a copy of {@code refusedWrites}. */
   public StoreCounts {
     refusedWrites = Map.copyOf(refusedWrites);
-  }
-
-  StoreCounts committed(Duration took) {
-    return new StoreCounts(commits + 1, commitTime.plus(took), elections, Map.of(), 0);
-  }
-
-  StoreCounts elected() {
-    return new StoreCounts(commits, commitTime, elections + 1, Map.of(), 0);
   }
 }

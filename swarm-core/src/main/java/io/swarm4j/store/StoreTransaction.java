@@ -99,7 +99,7 @@ public final class StoreTransaction extends StateReader implements Transaction {
    * @param fullSize the number of writes at which {@link #isFull()} returns true
    */
   public StoreTransaction(View base, Instant now, int fullSize) {
-    this(base.tables(), base.revision() + 1, now, fullSize);
+    this(TableView.inside(base).tables(), base.revision() + 1, now, fullSize);
   }
 
   /**
@@ -493,14 +493,14 @@ public final class StoreTransaction extends StateReader implements Transaction {
 
   private View result(Chronicle chronicle) {
     TaskTable.Frozen frozen = tasks.freeze();
-    return new View(
+    return TableView.viewOf(
         new Tables(revision, objects, frozen.tasks(), frozen.slots(), frozen.onNode(), chronicle));
   }
 
   /** Returns a savepoint that can be passed to {@link #rollback}. */
   public Savepoint savepoint() {
     return new Savepoint(
-        journal.isEmpty() ? new View(base) : result(),
+        journal.isEmpty() ? TableView.viewOf(base) : result(),
         journal.size(),
         requests.size(),
         payloadBytes,
@@ -509,7 +509,7 @@ public final class StoreTransaction extends StateReader implements Transaction {
 
   /** Undoes all writes since {@code savepoint}. */
   public void rollback(Savepoint savepoint) {
-    Tables to = savepoint.state.tables();
+    Tables to = TableView.inside(savepoint.state).tables();
     tasks = new TaskTable(to);
     objects = to.objects();
     List<Change> undone = journal.subList(savepoint.journalSize, journal.size());

@@ -21,8 +21,8 @@ public final class StoredHistory {
    * stored with {@code present}. Returns the revision of {@code present} if no history is stored.
    */
   public static long since(View present) {
-    long since = present.tables().chronicle().since();
-    if (present.rule().isTenant()) {
+    long since = TableView.inside(present).tables().chronicle().since();
+    if (TableView.inside(present).rule().isTenant()) {
       Scope scope = present.scopeNamed(present.confinedTo());
       since = scope == null ? present.revision() : Math.max(since, scope.generation());
     }
@@ -34,8 +34,8 @@ public final class StoredHistory {
    * history.
    */
   public static Instant sinceTime(View present) {
-    Instant since = present.tables().chronicle().sinceTime();
-    if (!present.rule().isTenant()) {
+    Instant since = TableView.inside(present).tables().chronicle().sinceTime();
+    if (!TableView.inside(present).rule().isTenant()) {
       return since;
     }
     Scope scope = present.scopeNamed(present.confinedTo());
@@ -45,7 +45,7 @@ public final class StoredHistory {
 
   /** Returns the approximate size in bytes of the state's history in a snapshot. */
   public static long bytes(View state) {
-    return state.tables().chronicle().bytes();
+    return TableView.inside(state).tables().chronicle().bytes();
   }
 
   /**
@@ -53,16 +53,20 @@ public final class StoredHistory {
    * has no history.
    */
   public static Iterable<byte[]> parts(View state) {
-    return state.tables().chronicle().parts();
+    return TableView.inside(state).tables().chronicle().parts();
   }
 
   /** Returns a copy of the state with the history that is decoded from the parts of a snapshot. */
   public static View restored(View state, List<byte[]> parts) {
-    return state.withSameConfinement(new View(state.tables().with(Chronicle.of(parts))));
+    return TableView.inside(state)
+        .withSameConfinement(
+            TableView.viewOf(TableView.inside(state).tables().with(Chronicle.of(parts))));
   }
 
   /** Returns a copy of the state without its history. */
   public static View forgotten(View state) {
-    return state.withSameConfinement(new View(state.tables().with(Chronicle.EMPTY)));
+    return TableView.inside(state)
+        .withSameConfinement(
+            TableView.viewOf(TableView.inside(state).tables().with(Chronicle.EMPTY)));
   }
 }

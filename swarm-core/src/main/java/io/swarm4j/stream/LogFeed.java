@@ -1,6 +1,7 @@
 package io.swarm4j.stream;
 
 import io.swarm4j.agent.LogLine;
+import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.protocol.FromTask;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.agent.protocol.TaskRequest;
@@ -86,7 +87,7 @@ final class LogFeed {
     stream =
         streams.open(
             origin.node(),
-            new TaskRequest.ReadLogs(origin.task(), query.options(lastAt, mayHaveEarlierLines)),
+            new TaskRequest.ReadLogs(origin.task(), options(query, lastAt, mayHaveEarlierLines)),
             credit,
             receiver);
   }
@@ -214,5 +215,22 @@ final class LogFeed {
     finished = true;
     stream = NONE;
     input.end();
+  }
+
+  /**
+   * Returns the options with which the log of one task is requested from its node.
+   *
+   * @param from the timestamp at which to resume an interrupted stream, or null for the first
+   *     request
+   * @param old whether the task may have written lines before the subscription began. The {@code
+   *     tail} limit applies only to such tasks
+   */
+  private static LogOptions options(LogQuery query, @Nullable Instant from, boolean old) {
+    return new LogOptions(
+        query.follow(),
+        from != null || query.tail() == null || !old ? -1 : query.tail(),
+        from == null ? query.since() : from,
+        Boolean.TRUE.equals(query.stdout()),
+        Boolean.TRUE.equals(query.stderr()));
   }
 }

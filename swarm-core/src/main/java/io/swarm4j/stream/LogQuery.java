@@ -1,12 +1,8 @@
 package io.swarm4j.stream;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
-import io.swarm4j.agent.LogOptions;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
-import io.swarm4j.model.Node;
-import io.swarm4j.model.SlotKey;
-import io.swarm4j.model.Task;
 import java.time.Instant;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -98,44 +94,5 @@ public record LogQuery(
   /** Returns a new builder that has the values of {@link #ALL}. */
   public static LogQueryBuilder builder() {
     return LogQueryBuilder.builder();
-  }
-
-  /**
-   * Returns whether the task matches this query's filters for slots, nodes, spec versions and job
-   * runs.
-   */
-  boolean wants(Task task, @Nullable Node node) {
-    return (slots.isEmpty()
-            || (task.slot() instanceof SlotKey.Numbered slot && slots.contains(slot.number())))
-        && (nodes.isEmpty()
-            || (node != null
-                && (nodes.contains(node.hostname()) || nodes.contains(node.id().toString()))))
-        && (generations.isEmpty() || generations.contains(task.specVersion()))
-        && (iterations.isEmpty() || iterations.contains(task.iteration()));
-  }
-
-  /**
-   * Returns the options with which the log of one task is requested from its node.
-   *
-   * @param from the timestamp at which to resume an interrupted stream, or null for the first
-   *     request
-   * @param old whether the task may have written lines before the subscription began. The {@code
-   *     tail} limit applies only to such tasks
-   */
-  LogOptions options(@Nullable Instant from, boolean old) {
-    return new LogOptions(
-        follow,
-        from != null || tail == null || !old ? -1 : tail,
-        from == null ? since : from,
-        Boolean.TRUE.equals(stdout),
-        Boolean.TRUE.equals(stderr));
-  }
-
-  /**
-   * Returns whether a line with the given timestamp is at or after {@link #until}, and is therefore
-   * excluded.
-   */
-  boolean isOver(Instant at) {
-    return until != null && !at.isBefore(until);
   }
 }

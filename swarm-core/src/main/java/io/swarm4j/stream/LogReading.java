@@ -7,6 +7,7 @@ import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
@@ -187,7 +188,7 @@ final class LogReading implements LogSubscription, HeapUse {
    */
   private void openIfMatching(View view, Task task, boolean old) {
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
-    if (!query.wants(task, node)) {
+    if (!wants(task, node)) {
       return;
     }
     if (node == null || task.state().isBefore(TaskState.ASSIGNED)) {
@@ -431,7 +432,7 @@ final class LogReading implements LogSubscription, HeapUse {
 
   private void deliver(LogFeed feed, LogLine line) {
     feed.taken(line);
-    if (query.isOver(line.at())) {
+    if (isOver(line.at())) {
       feed.finish();
     } else {
       demand--;
@@ -444,7 +445,7 @@ final class LogReading implements LogSubscription, HeapUse {
     if (!query.follow() || !all) {
       return all;
     }
-    if (query.isOver(loop.now())) {
+    if (isOver(loop.now())) {
       return true;
     }
     View view = views.get();
@@ -519,5 +520,29 @@ final class LogReading implements LogSubscription, HeapUse {
       throw new IllegalStateException(
           "closing the watch of a log subscription failed unexpectedly", impossible);
     }
+  }
+
+  /**
+   * Returns whether the task matches the query's filters for slots, nodes, spec versions and job
+   * runs.
+   */
+  private boolean wants(Task task, @Nullable Node node) {
+    return (query.slots().isEmpty()
+            || (task.slot() instanceof SlotKey.Numbered slot
+                && query.slots().contains(slot.number())))
+        && (query.nodes().isEmpty()
+            || (node != null
+                && (query.nodes().contains(node.hostname())
+                    || query.nodes().contains(node.id().toString()))))
+        && (query.generations().isEmpty() || query.generations().contains(task.specVersion()))
+        && (query.iterations().isEmpty() || query.iterations().contains(task.iteration()));
+  }
+
+  /**
+   * Returns whether a line with the given timestamp is at or after {@link #until}, and is therefore
+   * excluded.
+   */
+  private boolean isOver(Instant at) {
+    return query.until() != null && !at.isBefore(query.until());
   }
 }

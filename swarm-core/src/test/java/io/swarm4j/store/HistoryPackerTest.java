@@ -74,7 +74,7 @@ class HistoryPackerTest {
     }
 
     boolean hasBatchToPack() {
-      return view().tables().chronicle().hasBatchToPack();
+      return TableView.inside(view()).tables().chronicle().hasBatchToPack();
     }
   }
 
@@ -134,7 +134,7 @@ class HistoryPackerTest {
       replica
           .commit(tx -> replica.view().tasks().forEach(task -> tx.delete(task.id())))
           .create(MANY);
-      assertThat(replica.view().tables().chronicle().urgentWork(size)).isNull();
+      assertThat(TableView.inside(replica.view()).tables().chronicle().urgentWork(size)).isNull();
     }
 
     assertThat(storedBytes(replica)).isBetween(size * 3 / 4, size);

@@ -72,7 +72,7 @@ class StoreRandomTest {
       StoreTransaction replay = new StoreTransaction(follower, entry.at(), Integer.MAX_VALUE);
       replay.replay(entry);
       follower = replay.result();
-      assertThat(follower.tables()).isEqualTo(leader.tables());
+      assertThat(TableView.inside(follower).tables()).isEqualTo(TableView.inside(leader).tables());
       if (i % 20 == 0) {
         requireTrueIndexes(leader);
       }
@@ -172,7 +172,8 @@ class StoreRandomTest {
       }
     }
     Map<ServiceId, Map<SlotKey, Set<TaskId>>> slotIndex = new HashMap<>();
-    view.tables()
+    TableView.inside(view)
+        .tables()
         .slots()
         .forEach((service, keys) ->
             keys.forEach((key, tasks) ->
@@ -180,7 +181,8 @@ class StoreRandomTest {
                     .computeIfAbsent(service, id -> new HashMap<>())
                     .put(key, new HashSet<>(tasks))));
     Map<NodeId, Set<TaskId>> nodeIndex = new HashMap<>();
-    view.tables()
+    TableView.inside(view)
+        .tables()
         .onNode()
         .forEach((node, tasks) -> {
           Set<TaskId> copy = new HashSet<>();
@@ -203,7 +205,8 @@ class StoreRandomTest {
     latest(view.configs(), config -> config.spec().name(), Comparator.comparingInt(Config::version))
         .forEach((name, config) -> names.put("CONFIG " + name, config.id()));
     Map<String, Object> index = new HashMap<>();
-    view.tables()
+    TableView.inside(view)
+        .tables()
         .objects()
         .names()
         .forEach((name, id) -> index.put(name.kind() + " " + name.lowerCase(), id));

@@ -65,7 +65,7 @@ class StoredReceiptsTest {
   @Test
   void aWatcherFindsReceiptsAmongTheChangesButNotInTheRetainedStates() {
     List<Commit> seen = new ArrayList<>();
-    try (ChangeFeed feed = new ChangeFeed()) {
+    try (CommitRing feed = new CommitRing()) {
       feed.follow(
           0,
           Runnable::run,
@@ -93,7 +93,7 @@ class StoredReceiptsTest {
 
   @Test
   void aFollowerStoresTheRecordsOfTheLeaderWhateverTheirMetadata() {
-    View first = View.EMPTY.after(tx.toEntry(1, tx.netChanges()));
+    View first = tx.toEntry(1, tx.netChanges()).appliedTo(View.EMPTY);
     assertThat(first.objects()).containsAll(records);
 
     StoreTransaction next = new StoreTransaction(first, NOW.plusSeconds(1), Integer.MAX_VALUE);
@@ -105,6 +105,6 @@ class StoredReceiptsTest {
             next.put(StoredRecord.of("acme", "order", "two", Payload.of("created"))),
             next.put(StoredRecord.of("", "line", "one", Payload.of("owned")).withMeta(owned)));
 
-    assertThat(first.after(next.toEntry(1, next.netChanges())).objects()).containsAll(written);
+    assertThat(next.toEntry(1, next.netChanges()).appliedTo(first).objects()).containsAll(written);
   }
 }

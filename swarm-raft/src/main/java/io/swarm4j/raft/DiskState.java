@@ -232,7 +232,7 @@ final class DiskState {
     }
     for (LogEntry next : Batch.split(seal.open(data, ReplicaStateMachine.ENTRY))) {
       if (ReplicaStateMachine.follows(next, last, state.revision(), directory)) {
-        state = state.after(next);
+        state = next.appliedTo(state);
       }
     }
   }

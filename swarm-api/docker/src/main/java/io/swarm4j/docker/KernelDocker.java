@@ -137,7 +137,7 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
    *
    * @param enter moves the calling thread into that namespace
    */
-  public static KernelDocker in(
+  static KernelDocker in(
       NetworkNamespace namespace, Runnable enter, EngineAddress engine, Ip address) {
     return new KernelDocker(engine, address, namespace, enter);
   }

@@ -78,8 +78,8 @@ public final class ProgramImages {
   public void add(String image, Program program) {
     ContainerSpec.of(image); // This validates the image name.
     ProgramSpec before =
-        programs.putIfAbsent(ImageNames.normalized(image), SwarmInternals.specOf(program));
-    requireUnique(image, before == null || before.equals(SwarmInternals.specOf(program)));
+        programs.putIfAbsent(ImageNames.normalized(image), ProgramSpec.of(program));
+    requireUnique(image, before == null || before.equals(ProgramSpec.of(program)));
   }
 
   /**
@@ -186,7 +186,7 @@ public final class ProgramImages {
         Optional<Program> found = standIn.programFor(repository, tag);
         if (found.isPresent()) {
           return Optional.of(
-              SwarmInternals.specOf(found.get())
+              ProgramSpec.of(found.get())
                   .withDifference(InstalledPrograms.differenceOf(repository, tag)));
         }
       } catch (SwarmException missing) {

@@ -1,14 +1,16 @@
 package io.swarm4j.internal;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.Program;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The internal description of a {@link io.swarm4j.Program}, from which the runtime starts its
- * processes.
+ * The internal description of a {@link Program}, from which the runtime starts its processes.
  *
  * @param words the jar, the main class, or the command with its first arguments
  * @param loader the class loader whose class path is used for a main class, unless {@code
@@ -43,6 +45,8 @@ public record ProgramSpec(
     @Nullable String difference)
     implements ProgramSpecBuilder.With {
 
+  private static volatile @Nullable Function<Program, ProgramSpec> accessor;
+
   /** Specifies whether the program is an executable jar, a main class or a command. */
   public enum Kind {
     JAR,
@@ -74,5 +78,15 @@ public record ProgramSpec(
   public interface Adaptation {
     /** Returns {@code program} adapted to a service that has the given environment variables. */
     ProgramSpec apply(ProgramSpec program, Map<String, String> variables);
+  }
+
+  /** Registers the function that reads the spec of a program. {@link Program} calls this once. */
+  public static void install(Function<Program, ProgramSpec> ofProgram) {
+    accessor = ofProgram;
+  }
+
+  /** Returns the spec of a program, which the API does not show. */
+  public static ProgramSpec of(Program program) {
+    return Objects.requireNonNull(accessor).apply(program);
   }
 }

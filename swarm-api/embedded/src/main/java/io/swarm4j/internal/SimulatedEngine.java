@@ -2,15 +2,8 @@ package io.swarm4j.internal;
 
 import io.swarm4j.Convergence;
 import io.swarm4j.assembly.internal.SimulatedApplication;
-import io.swarm4j.assembly.internal.SimulatedCallers;
-import io.swarm4j.assembly.internal.SimulatedPlatform;
-import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.admission.Readmission;
-import io.swarm4j.internal.api.Registers;
 import io.swarm4j.internal.assembly.Components;
-import io.swarm4j.internal.assembly.ReplicaBackend;
-import io.swarm4j.internal.assembly.ScenarioApplication;
-import io.swarm4j.internal.assembly.ScenarioClients;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.internal.explain.TaskTally;
@@ -32,31 +25,20 @@ import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.orchestrator.internal.Capacity;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.scheduler.internal.Eligibility;
-import io.swarm4j.sim.Invariant;
 import io.swarm4j.sim.SimulatedParts;
-import io.swarm4j.sim.internal.RegisterClient;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
-import io.swarm4j.time.Time;
-import io.swarm4j.write.internal.Forwarder;
-import io.swarm4j.write.internal.ReadBarrier;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.function.BiConsumer;
 
-/** Supplies the simulator with the production reconcilers, admission rules and invariants. */
-public final class SimulatedEngine
-    implements SimulatedParts,
-        SimulatedApplication,
-        SimulatedPlatform.Factory,
-        SimulatedCallers.Factory,
-        RegisterClient.Factory {
+/** Supplies the simulator with the production reconcilers and admission rules. */
+public class SimulatedEngine implements SimulatedParts, SimulatedApplication {
+
   /**
    * The subnet of the simulated ingress network. It has room for a million tasks and does not
    * overlap the address pools of overlay networks.
@@ -113,36 +95,8 @@ public final class SimulatedEngine
   }
 
   @Override
-  public List<Invariant> invariants() {
-    return List.of(new AllocationsAreUnique());
-  }
-
-  @Override
   public boolean readmits(State newest, StoreObject written) {
     return Readmission.holds(newest, written, new Eligibility(placement.filters()));
-  }
-
-  @Override
-  public SimulatedPlatform start(
-      Time time, Manager manager, Forwarder forwarder, ReadBarrier reads) {
-    return new ScenarioApplication(time, new ReplicaBackend(manager, forwarder, reads));
-  }
-
-  @Override
-  public SimulatedCallers callers(Time time, BiConsumer<String, String> breach) {
-    return new ScenarioClients(time, breach, backend -> backend);
-  }
-
-  @Override
-  public RegisterClient connect(
-      Time time, Manager manager, Forwarder forwarder, ReadBarrier reads, String node) {
-    ReplicaBackend backend = new ReplicaBackend(manager, forwarder, reads);
-    return Registers.of(time, backend, backend, node);
-  }
-
-  @Override
-  public List<String> problems(View view, Set<String> confirmed, boolean atRest) {
-    return ScenarioApplication.problems(view, confirmed, atRest);
   }
 
   /**

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 public final class SwarmInternals {
   private static volatile @Nullable Function<Swarm, Host> hosts;
   private static volatile @Nullable Function<Host, Swarm> swarms;
-  private static volatile @Nullable Function<Program, ProgramSpec> programs;
 
   private SwarmInternals() {}
 
@@ -32,13 +31,6 @@ public final class SwarmInternals {
   public static void install(Function<Swarm, Host> accessor, Function<Host, Swarm> constructor) {
     hosts = accessor;
     swarms = constructor;
-  }
-
-  /**
-   * Receives the accessor for the description of a program. Only {@link Program} calls this method.
-   */
-  public static void installPrograms(Function<Program, ProgramSpec> accessor) {
-    programs = accessor;
   }
 
   /** Wraps a backend in the public API. */
@@ -52,11 +44,6 @@ public final class SwarmInternals {
       }
     }
     return Objects.requireNonNull(swarms).apply(host);
-  }
-
-  /** Returns the description from which the runtime starts a program. */
-  public static ProgramSpec specOf(Program program) {
-    return Objects.requireNonNull(programs).apply(program);
   }
 
   /** Checks whether a swarm stores its state in a data directory. */

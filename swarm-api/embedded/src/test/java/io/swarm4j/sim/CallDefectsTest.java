@@ -10,6 +10,7 @@ import io.swarm4j.internal.assembly.ReplicaBackend;
 import io.swarm4j.internal.assembly.RequestLedger;
 import io.swarm4j.internal.assembly.ScenarioClients;
 import io.swarm4j.internal.jobs.CallQueue;
+import io.swarm4j.internal.jobs.CallTickets;
 import io.swarm4j.internal.jobs.RequestStarter;
 import io.swarm4j.internal.records.Receipts;
 import io.swarm4j.model.JobRun;
@@ -308,7 +309,7 @@ class CallDefectsTest {
       if (job != null) {
         new CallQueue(new Eligibility(List.of()))
             .reconcile(
-                CallQueue.tickets(tx, job).stream()
+                CallTickets.tickets(tx, job).stream()
                     .sorted(Comparator.comparingLong(ticket -> -ticket.meta().version()))
                     .map(ticket -> new Change(null, ticket))
                     .toList(),

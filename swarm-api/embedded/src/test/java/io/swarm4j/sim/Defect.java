@@ -638,11 +638,6 @@ enum Defect {
       }
 
       @Override
-      public List<Invariant> invariants() {
-        return sound.invariants();
-      }
-
-      @Override
       public List<String> inconsistencies(
           List<? extends Reconciler> components, io.swarm4j.store.State atRest) {
         return sound.inconsistencies(components.stream().map(Sabotaged::original).toList(), atRest);

@@ -2,7 +2,7 @@ package io.swarm4j.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.internal.SimulatedEngine;
+import io.swarm4j.internal.ScenarioEngine;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.testing.Feature;
 import io.swarm4j.testing.Repetitions;
@@ -40,7 +40,7 @@ class StoriesTest {
   }
 
   private static void requireSound(Scenario scenario, long firstSeed, long lastSeed) {
-    Simulation simulation = new Simulation(new SimulatedEngine(), scenario);
+    Simulation simulation = new Simulation(new ScenarioEngine(), scenario);
     for (long seed = firstSeed; seed <= lastSeed; seed++) {
       requireSound(simulation, seed);
     }
@@ -112,7 +112,7 @@ class StoriesTest {
   })
   @Tag("slow")
   void mistakesOfThePastStayMended(String name, long seed, String mistake) {
-    requireSound(new Simulation(new SimulatedEngine(), named(name)), seed);
+    requireSound(new Simulation(new ScenarioEngine(), named(name)), seed);
   }
 
   private static void requireSound(Simulation simulation, long seed) {
@@ -132,7 +132,7 @@ class StoriesTest {
   @Test
   @Tag("slow")
   void theSameSeedGivesTheSameTraceByteForByteAndAnotherSeedAnother() {
-    Simulation simulation = new Simulation(new SimulatedEngine(), shortStory());
+    Simulation simulation = new Simulation(new ScenarioEngine(), shortStory());
     String last = "";
     for (long seed = 1; seed <= Repetitions.of(20, 100); seed++) {
       String first = simulation.run(seed).hash();
@@ -150,7 +150,7 @@ class StoriesTest {
   @CsvSource({"histories, 2", "transactions, 16", "transactions, 21"})
   @Tag("slow")
   void theTraceDoesNotDependOnIdentityHashes(String name, long seed) {
-    Simulation simulation = new Simulation(new SimulatedEngine(), named(name));
+    Simulation simulation = new Simulation(new ScenarioEngine(), named(name));
 
     assertThat(Stream.generate(() -> simulation.run(seed).hash()).limit(4).distinct()).hasSize(1);
   }

@@ -1,6 +1,6 @@
 package io.swarm4j.sim;
 
-import io.swarm4j.internal.SimulatedEngine;
+import io.swarm4j.internal.ScenarioEngine;
 import io.swarm4j.testing.Repetitions;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ final class TraceHashes {
   static List<String> all() {
     List<String> hashes = new ArrayList<>();
     for (Scenario scenario : Scenarios.all()) {
-      Simulation simulation = new Simulation(new SimulatedEngine(), scenario);
+      Simulation simulation = new Simulation(new ScenarioEngine(), scenario);
       for (long seed = 1; seed <= SEEDS; seed++) {
         hashes.add(MARK + scenario.name() + " " + seed + " " + simulation.run(seed).hash());
       }

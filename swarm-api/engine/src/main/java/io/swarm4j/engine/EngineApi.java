@@ -347,9 +347,10 @@ public final class EngineApi implements AutoCloseable {
      *     certificate
      */
     public Builder tls(InetSocketAddress address, TlsOptions tls) {
-      SslContext required = tls.context();
+      SslContext required = TlsContexts.of(tls);
       listens.add(() ->
-          new Listen.Tcp(address, tokens == null ? required : tls.context(ClientAuth.OPTIONAL)));
+          new Listen.Tcp(
+              address, tokens == null ? required : TlsContexts.of(tls, ClientAuth.OPTIONAL)));
       return this;
     }
 

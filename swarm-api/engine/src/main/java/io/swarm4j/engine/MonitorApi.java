@@ -106,7 +106,7 @@ public final class MonitorApi implements AutoCloseable {
             address,
             "a loopback address; any other address requires TLS with client certificates")
         .orThrow();
-    return new Listen.Tcp(address, tls == null ? null : tls.context());
+    return new Listen.Tcp(address, tls == null ? null : TlsContexts.of(tls));
   }
 
   private CompletionStage<Response> answer(Request request) {

@@ -19,7 +19,7 @@ public final class SoundnessWatch implements AutoCloseable {
         swarm.watch(
             swarm.view().revision(),
             _ -> true,
-            Invariants.watcher(SwarmAssertions.invariants(), breaches::add));
+            Invariants.watcher(Invariants.ofCore(), breaches::add));
   }
 
   /** {@return a description of each invariant violation that has been observed so far} */

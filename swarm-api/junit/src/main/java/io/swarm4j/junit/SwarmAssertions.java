@@ -2,14 +2,11 @@ package io.swarm4j.junit;
 
 import io.swarm4j.Convergence;
 import io.swarm4j.Swarm;
-import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.sim.Invariant;
 import io.swarm4j.sim.Invariants;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -105,7 +102,7 @@ public final class SwarmAssertions {
    * @throws AssertionError if an invariant is violated
    */
   public static void assertSound(Swarm swarm) {
-    List<String> breaches = Invariants.check(invariants(), swarm.view());
+    List<String> breaches = Invariants.check(Invariants.ofCore(), swarm.view());
     if (!breaches.isEmpty()) {
       throw new AssertionError("the swarm violates its invariants: " + breaches);
     }
@@ -121,11 +118,5 @@ public final class SwarmAssertions {
    */
   public static SoundnessWatch watchSoundness(Swarm swarm) {
     return new SoundnessWatch(swarm);
-  }
-
-  static List<Invariant> invariants() {
-    List<Invariant> all = new ArrayList<>(Invariants.ofCore());
-    all.addAll(new SimulatedEngine().invariants());
-    return all;
   }
 }

@@ -7,8 +7,7 @@ import java.time.Duration;
 
 /**
  * Describes the application that the members of a simulated cluster run. The application declares
- * singletons, shards and jobs in its code. The core module cannot depend on the classes for these
- * features, so a simulation that supports them implements this interface.
+ * singletons, shards and jobs in its code.
  */
 public interface SimulatedApplication {
   /** The image of the application's scheduled job, without a tag. */

@@ -38,11 +38,7 @@ public interface SimulatedCallers {
   /** The usual deadline of the tenant's job. */
   Duration DEADLINE = Duration.ofSeconds(30);
 
-  /**
-   * Creates the simulated client programs. The programs use the public Java API, on which the core
-   * module does not depend. A module that has that API provides them by implementing this interface
-   * in the object that supplies the simulation's parts.
-   */
+  /** Lets the parts of a simulation supply the client programs, with or without a defect. */
   interface Factory {
     /**
      * Creates the client programs for one simulated swarm.

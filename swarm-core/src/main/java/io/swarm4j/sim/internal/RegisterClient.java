@@ -11,11 +11,7 @@ import java.util.concurrent.CompletionStage;
  * manager.
  */
 public interface RegisterClient extends AutoCloseable {
-  /**
-   * Creates the clients of the linearizability test. The clients use the public API, which the core
-   * module cannot access. This interface is therefore implemented outside the core module, by a
-   * class that also implements {@code SimulatedParts}.
-   */
+  /** Lets the parts of a simulation supply the clients, with or without a defect. */
   interface Factory {
     /**
      * Creates a client that performs the reads and writes of the linearizability test through a

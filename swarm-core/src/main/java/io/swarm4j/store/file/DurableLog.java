@@ -436,7 +436,7 @@ public final class DurableLog implements Log {
 
     @Override
     public void committed(LogEntry entry) {
-      state = state.after(entry);
+      state = entry.appliedTo(state);
     }
 
     @Override

@@ -20,7 +20,8 @@ public final class LockedException extends UnavailableException {
             + " swarm unlock\" to unlock it.");
   }
 
-  static LockedException wrongKey() {
+  /** Returns the failure of an attempt to unlock the swarm with a wrong key. */
+  public static LockedException wrongKey() {
     return new LockedException("swarm could not be unlocked: invalid key provided");
   }
 }

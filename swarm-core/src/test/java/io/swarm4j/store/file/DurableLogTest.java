@@ -421,7 +421,7 @@ class DurableLogTest {
     @Override
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only one thread writes the field.
     public void committed(LogEntry entry) {
-      state = state.after(entry);
+      state = entry.appliedTo(state);
       replayed++;
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HistoryRoomTest {
   private final Service web = Service.create(new ServiceId(1, 2), ServiceSpec.of("web", "nginx"));
   private final View state =
-      View.EMPTY.after(new LogEntry(1, 1, Instant.EPOCH, List.of(web), List.of()));
+      new LogEntry(1, 1, Instant.EPOCH, List.of(web), List.of()).appliedTo(View.EMPTY);
 
   @TempDir private Path directory;
 

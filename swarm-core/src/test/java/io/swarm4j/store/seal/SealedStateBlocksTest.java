@@ -143,7 +143,7 @@ class SealedStateBlocksTest {
             Service.create(new ServiceId(1, 2), ServiceSpec.of("web", "nginx")),
             StoredRecord.of("", "note", "n", new Payload(new byte[recordBytes])));
     return history
-        ? tx.result().after(new LogEntry(1, 2, Instant.EPOCH, objects, List.of()))
+        ? new LogEntry(1, 2, Instant.EPOCH, objects, List.of()).appliedTo(tx.result())
         : View.of(2, objects);
   }
 

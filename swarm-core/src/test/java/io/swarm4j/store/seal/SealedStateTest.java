@@ -62,7 +62,7 @@ class SealedStateTest {
     StoreTransaction tx = new StoreTransaction(View.EMPTY, Instant.EPOCH, 100);
     tx.put(tx.cluster());
     StoreObject web = Service.create(new ServiceId(1, 2), ServiceSpec.of("web", "nginx"));
-    View state = tx.result().after(new LogEntry(1, 2, Instant.EPOCH, List.of(web), List.of()));
+    View state = new LogEntry(1, 2, Instant.EPOCH, List.of(web), List.of()).appliedTo(tx.result());
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     format.write(state, out);
     ByteBuffer whole = ByteBuffer.wrap(out.toByteArray());
@@ -92,7 +92,7 @@ class SealedStateTest {
     tx.put(tx.cluster());
     View start = tx.result();
     StoreObject web = Service.create(new ServiceId(1, 2), ServiceSpec.of("web", "nginx"));
-    View state = start.after(new LogEntry(1, 2, Instant.EPOCH, List.of(web), List.of()));
+    View state = new LogEntry(1, 2, Instant.EPOCH, List.of(web), List.of()).appliedTo(start);
 
     assertThat(StoredHistory.since(copy(state))).isEqualTo(1);
     assertThat(new Rewind(copy(state)).back()).containsExactly(new Change(null, web));

@@ -1,6 +1,6 @@
 package io.swarm4j.internal.admission;
 
-import io.swarm4j.internal.jobs.CallQueue;
+import io.swarm4j.internal.jobs.CallTickets;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
@@ -205,7 +205,7 @@ public final class AdmissionRun {
     for (Change change : tx.journal().subList(start, tx.size())) {
       if (!(change.latest() instanceof Task)) {
         net.merge(change.id(), change, (first, last) -> new Change(first.before(), last.after()));
-        Change run = CallQueue.asRun(tx, change);
+        Change run = CallTickets.asRun(tx, change);
         if (run != null) {
           net.putIfAbsent(run.id(), run);
         }

@@ -4,7 +4,7 @@ import static io.swarm4j.model.internal.QuotaAmounts.name;
 import static io.swarm4j.model.internal.QuotaAmounts.ofTask;
 import static io.swarm4j.model.internal.QuotaAmounts.text;
 
-import io.swarm4j.internal.jobs.CallQueue;
+import io.swarm4j.internal.jobs.CallTickets;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Id;
@@ -63,7 +63,7 @@ public final class ScopeQuotas {
       // checks their limits.
       if (!object.scope().isEmpty()
           && !(object instanceof StoredRecord)
-          && !CallQueue.awaitsPlaceOfRequest(change)) {
+          && !CallTickets.awaitsPlaceOfRequest(change)) {
         byScope.computeIfAbsent(object.scope(), _ -> new ArrayList<>()).add(change);
       }
     }

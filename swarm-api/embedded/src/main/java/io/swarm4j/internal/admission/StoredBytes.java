@@ -1,7 +1,7 @@
 package io.swarm4j.internal.admission;
 
 import io.swarm4j.Admission;
-import io.swarm4j.internal.jobs.CallQueue;
+import io.swarm4j.internal.jobs.CallTickets;
 import io.swarm4j.model.Amounts;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Id;
@@ -261,7 +261,7 @@ final class StoredBytes {
     State own = whole.in(scope.name());
     long stored = recordBytes(own);
     for (Service service : own.services()) {
-      for (StoredRecord ticket : CallQueue.tickets(own, service)) {
+      for (StoredRecord ticket : CallTickets.tickets(own, service)) {
         stored += size(ticket);
       }
     }

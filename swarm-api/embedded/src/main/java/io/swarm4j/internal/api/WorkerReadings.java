@@ -3,7 +3,7 @@ package io.swarm4j.internal.api;
 import io.swarm4j.JobQueue;
 import io.swarm4j.Swarm;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.jobs.CallQueue;
+import io.swarm4j.internal.jobs.CallTickets;
 import io.swarm4j.internal.jobs.JobsApi;
 import io.swarm4j.internal.jobs.QueueReport;
 import io.swarm4j.model.Service;
@@ -20,7 +20,7 @@ public final class WorkerReadings {
   public static int waitingCalls(Swarm swarm, ServiceId id) {
     View view = swarm.knownView();
     Service job = view.service(id);
-    return job == null ? 0 : CallQueue.waiting(view, job, host(swarm).now());
+    return job == null ? 0 : CallTickets.waiting(view, job, host(swarm).now());
   }
 
   /**

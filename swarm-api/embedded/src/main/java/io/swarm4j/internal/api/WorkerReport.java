@@ -2,7 +2,7 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.WorkerStatus;
 import io.swarm4j.internal.admission.CronCalendar;
-import io.swarm4j.internal.jobs.CallQueue;
+import io.swarm4j.internal.jobs.CallTickets;
 import io.swarm4j.internal.jobs.RunResults;
 import io.swarm4j.internal.workers.WorkerPauses;
 import io.swarm4j.internal.workers.WorkerSpecs;
@@ -55,7 +55,7 @@ final class WorkerReport {
             .findFirst()
             .or(() -> job == null ? RunResults.lastError(state, tasks) : Optional.empty())
             .orElse(""),
-        CallQueue.waiting(state, worker, now));
+        CallTickets.waiting(state, worker, now));
   }
 
   private static WorkerStatus.Run describe(State state, JobRun run, List<Task> newestFirst) {

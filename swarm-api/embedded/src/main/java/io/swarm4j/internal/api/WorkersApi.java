@@ -4,6 +4,7 @@ import io.swarm4j.WorkerOperations;
 import io.swarm4j.WorkerStatus;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.jobs.CallArguments;
+import io.swarm4j.internal.jobs.JobRuns;
 import io.swarm4j.internal.jobs.JobsApi;
 import io.swarm4j.internal.jobs.RunResults;
 import io.swarm4j.internal.workers.WorkerPauses;
@@ -99,7 +100,7 @@ public record WorkersApi(Host host) implements WorkerOperations {
         host.submit(tx -> {
           Service job = findJob(tx, worker);
           CallArguments.check(tx, job, given);
-          return JobsApi.startEvenIfPaused(
+          return JobRuns.startEvenIfPaused(
               tx, job, null, CallArguments.traced(tx, job, given, trace));
         }));
   }
@@ -124,7 +125,7 @@ public record WorkersApi(Host host) implements WorkerOperations {
   private void awaitStoppingAttempts(String worker, int number) {
     View view = host.view();
     Service job = findJob(view, worker);
-    List<JobRun> attempts = attemptsOf(job, JobsApi.run(job, number));
+    List<JobRun> attempts = attemptsOf(job, JobRuns.run(job, number));
     Predicate<View> stopped = now -> attempts.stream().noneMatch(run -> isStopping(now, job, run));
     if (job.spec().effectiveJob().concurrentRuns() <= 1
         && attempts.stream().noneMatch(JobRun::isActive)
@@ -146,7 +147,7 @@ public record WorkersApi(Host host) implements WorkerOperations {
   }
 
   private static JobRun retry(Transaction tx, Service job, int number, String trace) {
-    JobRun failed = JobsApi.run(job, number);
+    JobRun failed = JobRuns.run(job, number);
     String subject = "run " + number + " of worker " + job.name();
     if (JobVariables.isEnqueued(failed)) {
       throw new ConflictException(
@@ -170,7 +171,7 @@ public record WorkersApi(Host host) implements WorkerOperations {
 
       parameters.put(JobVariables.KEY, keyOf(job, failed));
     }
-    return JobsApi.startEvenIfPaused(
+    return JobRuns.startEvenIfPaused(
         tx, job, failed.due(), CallArguments.traced(tx, job, parameters, trace));
   }
 

@@ -8,6 +8,7 @@ import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.faults.FaultInjection;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.CommitRing;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ final class Members {
   /** Opens all managers. The callback {@code onLeading} runs whenever a manager becomes leader. */
   void open(Runnable onLeading) {
     if (faults != null) {
-      merged = ChangeFeed.ofNewest(all.stream().map(member -> member.manager().store()).toList());
+      merged = CommitRing.ofNewest(all.stream().map(member -> member.manager().store()).toList());
     }
     all.forEach(member -> member.onLeading(onLeading));
     all.forEach(member -> member.manager().open());

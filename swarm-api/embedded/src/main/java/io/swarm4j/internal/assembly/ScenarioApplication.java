@@ -2,7 +2,6 @@ package io.swarm4j.internal.assembly;
 
 import io.swarm4j.Records;
 import io.swarm4j.SwarmTransaction;
-import io.swarm4j.assembly.internal.SimulatedPlatform;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.SwarmOptions;
@@ -31,7 +30,7 @@ import java.util.function.Consumer;
  * The sample application that the simulator uses to test transactions and controllers, together
  * with the invariants that its records must satisfy.
  */
-public final class ScenarioApplication implements SimulatedPlatform {
+public final class ScenarioApplication implements AutoCloseable {
   private static final int MAX_APPS = 2;
   private static final Records.Codec<Integer> NUMBER =
       Records.Codec.of(
@@ -54,7 +53,7 @@ public final class ScenarioApplication implements SimulatedPlatform {
     ControllerHost.start(host, apps, this::reconcile);
   }
 
-  @Override
+  /** Transfers credit from one account to another. */
   public CompletionStage<Long> transfer(String request, String from, String to, int amount) {
     return transact(
         request,
@@ -70,7 +69,7 @@ public final class ScenarioApplication implements SimulatedPlatform {
    * within the maximum only if the commit detects that this list has changed, which is the behavior
    * under test.
    */
-  @Override
+  /** Requests a release of an app. Nothing is deployed if the platform has too many apps. */
   public CompletionStage<Long> deploy(String request, String app, int release) {
     return transact(
         request,
@@ -83,7 +82,7 @@ public final class ScenarioApplication implements SimulatedPlatform {
         });
   }
 
-  @Override
+  /** Removes an app and all objects that the app owns. */
   public CompletionStage<Long> remove(String request, String app) {
     return transact(request, tx -> tx.remove(apps, app));
   }

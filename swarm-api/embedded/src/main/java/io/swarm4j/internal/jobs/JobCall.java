@@ -65,7 +65,7 @@ final class JobCall {
   private static final String JOB_IS_FULL =
       "the job has reached its limit of concurrent runs; raise JobPolicy.concurrentRuns, or try again later";
   private static final String QUEUE_IS_FULL =
-      CallQueue.MAX_WAITING
+      CallTickets.MAX_WAITING
           + " other calls are waiting for the job; raise JobPolicy.concurrentRuns, or try again later";
 
   private final Host host;
@@ -124,7 +124,7 @@ final class JobCall {
       // depends on the job's id, which changes if the job is removed and created again. It is
       // therefore recomputed until the leader has accepted the request.
       if (ticket == null || step != Step.ACCEPTED) {
-        ticket = CallQueue.ticketId(job, id);
+        ticket = CallTickets.ticketId(job, id);
       }
       return state.record(ticket) != null;
     }
@@ -231,7 +231,7 @@ final class JobCall {
     if (!pending.isEmpty()) {
       return pending;
     }
-    Service present = JobsApi.findToCall(host, tx, job);
+    Service present = JobRuns.findToCall(host, tx, job);
     current.service = present.id();
     CallArguments.check(tx, present, parameters);
     String hindrance = startOrEnqueue(tx, present, current.id);
@@ -246,7 +246,7 @@ final class JobCall {
     Service present = current.job(state);
     return present != null
         && (current.runOf(present) != null
-            || state.record(CallQueue.ticketId(present, current.id)) != null);
+            || state.record(CallTickets.ticketId(present, current.id)) != null);
   }
 
   /**
@@ -259,15 +259,15 @@ final class JobCall {
     Map<String, String> marked = CallArguments.traced(tx, present, parameters, trace);
     marked.put(JobVariables.CALL, id);
 
-    int waiting = CallQueue.tickets(tx, present).size();
+    int waiting = CallTickets.tickets(tx, present).size();
     if (JobWrites.mayStart(present) && waiting == 0 && startsDirectly(present)) {
       JobWrites.start(tx, present, null, marked);
 
-    } else if (waiting >= CallQueue.MAX_WAITING) {
+    } else if (waiting >= CallTickets.MAX_WAITING) {
       return QUEUE_IS_FULL;
     } else {
       Instant end = tx.now().plus(MonotonicTime.now(context.time()).until(deadline));
-      CallQueue.add(tx, present, id, new CallQueue.Ticket(end, context.actor(), marked));
+      CallTickets.add(tx, present, id, new CallTickets.Ticket(end, context.actor(), marked));
     }
     return "";
   }
@@ -283,7 +283,7 @@ final class JobCall {
   private boolean startsDirectly(Service present) {
     return (wasDropped || !present.scope().isEmpty())
         && host.state().isLeading()
-        && !CallQueue.hasEnqueuedRuns(present);
+        && !CallTickets.hasEnqueuedRuns(present);
   }
 
   private void answered(
@@ -358,7 +358,7 @@ final class JobCall {
       current.step = Step.ACCEPTED;
       current.wasQueued = true;
       current.missedCommits = false;
-      obstacle = WorkerLabels.isPaused(present.spec()) ? JobsApi.paused(present) : JOB_IS_FULL;
+      obstacle = WorkerLabels.isPaused(present.spec()) ? JobRuns.paused(present) : JOB_IS_FULL;
     } else {
       checkWithoutRun(state, changes, current, present);
     }
@@ -488,7 +488,7 @@ final class JobCall {
     if (present == null) {
       return false;
     }
-    tx.delete(CallQueue.ticketId(present, current.id));
+    tx.delete(CallTickets.ticketId(present, current.id));
     JobRun run = current.runOf(present);
     if (cancelRun && run != null && run.isActive()) {
       JobWrites.end(tx, present, run, JobRun.State.CANCELLED, "its caller no longer waits");

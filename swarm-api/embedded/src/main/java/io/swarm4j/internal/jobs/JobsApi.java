@@ -10,14 +10,9 @@ import io.swarm4j.internal.api.Lookup;
 import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.internal.records.SharedEnqueues;
 import io.swarm4j.internal.records.TransactCall;
-import io.swarm4j.model.Check;
-import io.swarm4j.model.ConflictException;
-import io.swarm4j.model.Fault;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobStatus;
-import io.swarm4j.model.NotFoundException;
-import io.swarm4j.model.Payload;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
@@ -36,7 +31,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -59,57 +53,9 @@ public record JobsApi(Host host) implements Jobs {
     return host.call(
         parameters,
         context ->
-            host.submit(context, tx -> start(tx, findToCall(host, tx, job), parameters, trace)));
-  }
-
-  /** Returns the total size in bytes of the names and values of a job run's parameters. */
-  public static int size(Map<String, String> parameters) {
-    long bytes = 0;
-    for (Map.Entry<String, String> each : parameters.entrySet()) {
-      bytes += Payload.of(each.getKey()).size() + Payload.of(each.getValue()).size();
-    }
-    return (int) Math.min(bytes, Integer.MAX_VALUE / 2);
-  }
-
-  /** Finds a job, and adds to the error why this process has not declared it. */
-  public static Service findToCall(Host host, State state, String job) {
-    String why = state.serviceNamed(job) == null ? host.callContext().whyUndeclared(job) : "";
-    if (!why.isEmpty()) {
-      throw new NotFoundException("service " + job + " not found: " + why);
-    }
-    return find(Lookup.TO_CHANGE, state, job);
-  }
-
-  public static JobRun start(
-      Transaction tx, Service service, Map<String, String> parameters, String trace) {
-    CallArguments.check(tx, service, parameters);
-    if (WorkerLabels.isPaused(service.spec())) {
-      throw new ConflictException(paused(service));
-    }
-    return startEvenIfPaused(
-        tx, service, null, CallArguments.traced(tx, service, parameters, trace));
-  }
-
-  static String paused(Service worker) {
-    return "worker " + worker.name() + " is paused; resume it first";
-  }
-
-  public static JobRun startEvenIfPaused(
-      Transaction tx, Service service, @Nullable Instant due, Map<String, String> parameters) {
-    if (!JobWrites.mayStart(
-        service.withSpec(WorkerLabels.with(service.spec(), WorkerLabels.PAUSED, null)))) {
-      int allowed = service.spec().effectiveJob().concurrentRuns();
-      throw new ConflictException(
-          "run "
-              + Objects.requireNonNull(service.job()).active().getFirst().iteration()
-              + " of job "
-              + service.name()
-              + " has not ended, and the job does not allow "
-              + (allowed > 1 ? "more than " + allowed : "two")
-              + " runs at the same time; wait until it has ended, or cancel it");
-    }
-    Service started = JobWrites.start(tx, service, due, parameters);
-    return Objects.requireNonNull(Objects.requireNonNull(started.job()).latest());
+            host.submit(
+                context,
+                tx -> JobRuns.start(tx, JobRuns.findToCall(host, tx, job), parameters, trace)));
   }
 
   @Override
@@ -213,8 +159,8 @@ public record JobsApi(Host host) implements Jobs {
   @Override
   public Optional<String> result(String job, int iteration) {
     View view = host.view();
-    Service service = find(view, job);
-    return JobCall.result(view, service, run(service, iteration));
+    Service service = JobRuns.find(view, job);
+    return JobCall.result(view, service, JobRuns.run(service, iteration));
   }
 
   @Override
@@ -225,52 +171,22 @@ public record JobsApi(Host host) implements Jobs {
   @Override
   public CompletionStage<JobRun> cancelAsync(String job, int iteration) {
     return host.submit(tx -> {
-      Service service = find(Lookup.TO_CHANGE, tx, job);
-      JobRun run = run(service, iteration);
+      Service service = JobRuns.find(Lookup.TO_CHANGE, tx, job);
+      JobRun run = JobRuns.run(service, iteration);
       RequestWrites.giveUp(tx, service, run);
       if (!run.isActive()) {
         return run;
       }
-      return run(
+      return JobRuns.run(
           JobWrites.end(tx, service, run, JobRun.State.CANCELLED, "cancelled on request"),
           iteration);
     });
   }
 
-  public static Service find(State state, String job) {
-    return find(Lookup.TO_READ, state, job);
-  }
-
-  private static Service find(Lookup lookup, State state, String job) {
-    Service service = lookup.service(state, job);
-    Check.of("ServiceSpec")
-        .that(
-            service.spec().mode().isJob(),
-            Fault.Code.UNSUPPORTED,
-            "mode",
-            service.spec().mode(),
-            "ReplicatedJob or GlobalJob: service " + service.name() + " is not a job")
-        .orThrow();
-    return service;
-  }
-
-  public static JobRun run(Service service, int iteration) {
-    JobRun run = service.job() == null ? null : service.job().run(iteration);
-    if (run == null) {
-      throw new NotFoundException(
-          "job "
-              + service.name()
-              + " has no run "
-              + iteration
-              + "; the swarm keeps only its last runs");
-    }
-    return run;
-  }
-
   @Override
   public List<JobRun> runs(String job) {
     View view = host.view();
-    Service service = find(view, job);
+    Service service = JobRuns.find(view, job);
     JobStatus status = service.job();
     return status == null
         ? List.of()
@@ -279,7 +195,7 @@ public record JobsApi(Host host) implements Jobs {
 
   @Override
   public Optional<Instant> next(String job) {
-    Service service = find(host.view(), job);
+    Service service = JobRuns.find(host.view(), job);
     JobSchedule schedule = service.spec().effectiveJob().schedule();
     JobStatus status = service.job();
     if (schedule == null || WorkerLabels.isPaused(service.spec())) {
@@ -295,8 +211,8 @@ public record JobsApi(Host host) implements Jobs {
 
   @Override
   public CompletionStage<JobRun> awaitAsync(String job, int iteration, Duration timeout) {
-    Service service = find(host.view(), job);
-    JobRun known = run(service, iteration);
+    Service service = JobRuns.find(host.view(), job);
+    JobRun known = JobRuns.run(service, iteration);
     return host.watches()
         .awaitAsync(view -> !isActive(view, service.id(), iteration), timeout)
         .thenApply(_ -> {

@@ -99,7 +99,7 @@ public final class NewRequest {
   }
 
   public int size() {
-    return JobsApi.size(arguments) + key.length() + trace.length();
+    return JobRuns.size(arguments) + key.length() + trace.length();
   }
 
   public boolean hasKey() {
@@ -199,7 +199,7 @@ public final class NewRequest {
       throw new UnavailableException(
           "no request for job " + job + " was stored, because " + pending);
     }
-    Service present = JobsApi.findToCall(host, tx, job);
+    Service present = JobRuns.findToCall(host, tx, job);
     if (!present.name().equalsIgnoreCase(job)) {
       throw new NotFoundException(
           "no job has the name " + job + "; a request needs the job's name, not its id");

@@ -150,7 +150,7 @@ public final class QueueReport {
       if (!job.scope().isEmpty()) {
         ScopeQuotas.check(
             Confinement.whole(state),
-            List.of(CallQueue.addingRun(job, Instant.EPOCH, Map.of())),
+            List.of(CallTickets.addingRun(job, Instant.EPOCH, Map.of())),
             eligibility);
       }
       return "";

@@ -27,6 +27,12 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread fills the batch, which does not change after {@link #submit}.
  */
 final class CommitBatch {
+  /** The most writes in one transaction, and therefore in one batch. */
+  static final int MAX_WRITES = 1_000;
+
+  /** The most bytes that one transaction or batch may write. */
+  static final int MAX_BYTES = 1 << 20;
+
   private final List<PendingCommit> commits = new ArrayList<>();
   private final Set<Premise.Key> specs = new HashSet<>();
   private final AtomicInteger runs = new AtomicInteger();
@@ -57,8 +63,8 @@ final class CommitBatch {
     PendingCommit.Writes own = commit.writes();
     if (!commits.isEmpty()
         && (!commit.context().actor().equals(commits.getFirst().context().actor())
-            || writes + own.count() > Draft.MAX_WRITES
-            || bytes + own.bytes() > Draft.MAX_BYTES
+            || writes + own.count() > MAX_WRITES
+            || bytes + own.bytes() > MAX_BYTES
             || own.dependencies().stream().anyMatch(specs::contains))) {
       return false;
     }

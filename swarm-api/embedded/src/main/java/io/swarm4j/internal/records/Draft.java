@@ -41,8 +41,6 @@ import org.jspecify.annotations.Nullable;
  * applied any number of times.
  */
 final class Draft {
-  static final int MAX_WRITES = 1_000;
-  static final int MAX_BYTES = 1 << 20;
 
   /**
    * A deferred write. The user's transaction function only collects its writes as steps, and the
@@ -161,12 +159,16 @@ final class Draft {
   /** Adds a write like {@link #write}, which sets a record regardless of its former value. */
   void overwrite(Premise.Key target, int size, Step step) {
     Check.of("transaction")
-        .that(writes < MAX_WRITES, "writes", writes + 1, "at most " + MAX_WRITES + "; split it")
         .that(
-            bytes + size <= MAX_BYTES,
+            writes < CommitBatch.MAX_WRITES,
+            "writes",
+            writes + 1,
+            "at most " + CommitBatch.MAX_WRITES + "; split it")
+        .that(
+            bytes + size <= CommitBatch.MAX_BYTES,
             "values",
             (bytes + size) + " bytes",
-            "at most " + MAX_BYTES + " bytes; split it")
+            "at most " + CommitBatch.MAX_BYTES + " bytes; split it")
         .orThrow();
     addStep(target, step);
     writes++;

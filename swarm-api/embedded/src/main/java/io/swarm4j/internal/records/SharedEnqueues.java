@@ -176,7 +176,7 @@ public final class SharedEnqueues {
       List<Waiter> next =
           host.commitOrder()
               .waitingEnqueues()
-              .takeNext(caller, Draft.MAX_WRITES, Draft.MAX_BYTES / 2);
+              .takeNext(caller, CommitBatch.MAX_WRITES, CommitBatch.MAX_BYTES / 2);
       if (!next.isEmpty()) {
         new Batch(host, caller, next).submit();
       }

@@ -10,7 +10,7 @@ import io.swarm4j.internal.api.NetworksApi;
 import io.swarm4j.internal.api.ScopesApi;
 import io.swarm4j.internal.api.SecretsApi;
 import io.swarm4j.internal.api.ServicesApi;
-import io.swarm4j.internal.jobs.JobsApi;
+import io.swarm4j.internal.jobs.JobRuns;
 import io.swarm4j.internal.jobs.NewRequest;
 import io.swarm4j.internal.jobs.RequestWrites;
 import io.swarm4j.model.Check;
@@ -249,8 +249,8 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
         key(Premise.Type.SERVICE, job),
         String.class,
         "run",
-        JobsApi.size(given) + trace.length(),
-        (tx, _, _) -> JobsApi.start(tx, JobsApi.find(tx, named(tx, job).name()), given, trace));
+        JobRuns.size(given) + trace.length(),
+        (tx, _, _) -> JobRuns.start(tx, JobRuns.find(tx, named(tx, job).name()), given, trace));
     Service started = service(job).orElseThrow();
     return Objects.requireNonNull(Objects.requireNonNull(started.job()).latest()).iteration();
   }

@@ -3,7 +3,7 @@ package io.swarm4j.images.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Program;
-import io.swarm4j.internal.SwarmInternals;
+import io.swarm4j.internal.ProgramSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,7 +116,7 @@ class KafkaSettingsTest {
   @Test
   void optionsForTheJvmAreAppliedOrNamedAsIgnored() {
     var broker =
-        SwarmInternals.specOf(
+        ProgramSpec.of(
             KafkaStandIn.adapted(
                 Program.main("kafka.Kafka"),
                 "",
