@@ -1,7 +1,5 @@
 package io.swarm4j.agent;
 
-import io.swarm4j.agent.internal.EngineContainer;
-import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
@@ -352,17 +350,14 @@ final class AgentShutdown {
 
   /** Checks whether a task's container has been adopted, and the leader has not assigned it yet. */
   private static boolean isAdoptedContainer(TaskRun run) {
-    return !run.isAssigned() && run.container() instanceof LastingContainer;
+    return !run.isAssigned() && run.abilities().isLasting();
   }
 
   /** Stops a container that has no assignment yet, and passes on its end if that is verified. */
   private CompletionStage<Void> endAdopted(
       TaskRun run, Duration limit, BiConsumer<TaskId, TaskStatus> receiver) {
     // The exit of a fenced container may have been found on a copy of the machine's disk.
-    boolean verified =
-        !(run.container() instanceof LastingContainer lasting
-            && lasting.isFenced()
-            && !lasting.ranOnThisKernel());
+    boolean verified = !run.abilities().isFenced() || run.abilities().ranOnThisKernel();
     if (run.isLive()) {
       return stopAndPassOn(run, cause(run, limit), verified ? receiver : (_, _) -> {});
     } else if (verified && !run.isAbandoned()) {
@@ -427,9 +422,9 @@ final class AgentShutdown {
           abandoned.complete(null);
         };
     run.lingered().thenRun(() -> loop.schedule(MonotonicTime.now(loop).until(end), giveUp));
-    if (!ended.isDone() && run.container() instanceof EngineContainer container) {
+    if (!ended.isDone()) {
       Callbacks.thenRun(
-          container.whenOutOfReach(), () -> loop.execute(ended.isDone() ? () -> {} : giveUp));
+          run.abilities().whenOutOfReach(), () -> loop.execute(ended.isDone() ? () -> {} : giveUp));
     }
     return ended.acceptEither(abandoned, _ -> {});
   }

@@ -1,6 +1,6 @@
 package io.swarm4j.agent;
 
-import io.swarm4j.agent.internal.EngineContainer;
+import io.swarm4j.agent.internal.ContainerAbilities;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
@@ -91,9 +91,8 @@ public final class OpenContainers<C extends Container> {
     List<CompletableFuture<?>> waits = new ArrayList<>();
     removals.forEach((container, removal) ->
         waits.add(
-            container instanceof EngineContainer remote
-                ? CompletableFuture.anyOf(removal, remote.whenOutOfReach().toCompletableFuture())
-                : removal));
+            CompletableFuture.anyOf(
+                removal, ContainerAbilities.of(container).whenOutOfReach().toCompletableFuture())));
     Throwable cause =
         await(CompletableFuture.allOf(waits.toArray(CompletableFuture[]::new)), limit);
     removals.values().removeIf(removal -> removal.isDone() && !removal.isCompletedExceptionally());
@@ -103,9 +102,9 @@ public final class OpenContainers<C extends Container> {
           runtime,
           removals.keySet().stream()
               .map(container ->
-                  container instanceof EngineContainer remote
-                      ? remote.nameOnEngine()
-                      : "task " + container.task())
+                  ContainerAbilities.of(container)
+                      .nameOnEngine()
+                      .orElse("task " + container.task()))
               .collect(Collectors.joining(", ")),
           cause);
     }

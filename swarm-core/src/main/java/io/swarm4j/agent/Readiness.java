@@ -1,6 +1,6 @@
 package io.swarm4j.agent;
 
-import io.swarm4j.agent.internal.LastingContainer;
+import io.swarm4j.agent.internal.ContainerAbilities;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceSpec;
@@ -95,9 +95,8 @@ final class Readiness implements HealthChecks.Listener {
   void watch(Container container) {
     ports = new PortWatch(loop, container, run.assignment().service(), this::update);
     startChecks(container, run.status());
-    if (container instanceof LastingContainer lasting) {
-      lasting.onPause(now -> loop.execute(() -> followPause(container, now)));
-    }
+    ContainerAbilities.of(container)
+        .onPause(now -> loop.execute(() -> followPause(container, now)));
   }
 
   void followPause(Container container, boolean now) {

@@ -1,6 +1,6 @@
 package io.swarm4j.agent;
 
-import io.swarm4j.agent.internal.VolumeUser;
+import io.swarm4j.agent.internal.ContainerAbilities;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
@@ -27,7 +27,7 @@ final class StartGate {
   }
 
   /** Runs {@code start} if there is no obstacle. Otherwise the task is advanced again later. */
-  void pass(VolumeUser container, Runnable start) {
+  void pass(ContainerAbilities container, Runnable start) {
     if (asking) {
       return;
     }
@@ -44,7 +44,7 @@ final class StartGate {
         });
   }
 
-  private void waitFor(VolumeUser.Obstacle obstacle) {
+  private void waitFor(ContainerAbilities.Obstacle obstacle) {
     TaskStatus waiting = run.status().because(obstacle.reason(), obstacle.message());
     if (!waiting.equals(run.status())) {
       run.report(waiting);

@@ -1,13 +1,9 @@
 package io.swarm4j.agent;
 
 import io.swarm4j.agent.Container.Exit;
-import io.swarm4j.agent.internal.EndFacts;
-import io.swarm4j.agent.internal.LastingContainer;
-import io.swarm4j.agent.internal.OwnEnd;
-import io.swarm4j.agent.internal.TaskLease;
+import io.swarm4j.agent.internal.ContainerAbilities;
 import io.swarm4j.agent.internal.TaskStorage;
 import io.swarm4j.agent.internal.VolumeSharing;
-import io.swarm4j.agent.internal.VolumeUser;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.DisconnectPolicy;
@@ -220,7 +216,7 @@ final class TaskRun {
   private void resume(Assignment latest) {
     TaskStatus known = latest.task().status();
     if (isFenced() && isOver() && known.state().isTerminal()) {
-      if (container instanceof LastingContainer lasting && lasting.ranOnThisKernel()) {
+      if (abilities().ranOnThisKernel()) {
         // The report spares the leader the rest of the lease and the fence command.
         status =
             StopCause.withNode(Duration.ZERO, agent.node(), FormerTexts.NODE_RESTARTED)
@@ -245,7 +241,7 @@ final class TaskRun {
               : new TaskStatus(
                   TaskState.STARTING, loop.now(), "starting", "", null, known.container());
       Container running = Objects.requireNonNull(container);
-      passContext(running, latest);
+      passContext(latest);
       // Fetches the container's status if the leader has none. This happens if the node restarted
       // before it could report that status.
       if (known.container() == null) {
@@ -253,18 +249,18 @@ final class TaskRun {
       } else {
         watch(running);
       }
-      if (running instanceof VolumeUser user) {
-        volumes().adopted(user);
+      if (abilities().keepsVolumeData()) {
+        volumes().adopted(abilities());
       }
-      replaceAtDefect(running);
+      replaceAtDefect();
     }
     agent.changed(this);
   }
 
-  private void passContext(Container adopted, Assignment latest) {
-    if (adopted instanceof LastingContainer lasting) {
+  private void passContext(Assignment latest) {
+    if (abilities().isLasting()) {
       try {
-        lasting.resume(new TaskTemplates(agent, latest).context());
+        abilities().resume(new TaskTemplates(agent, latest).context());
       } catch (InvalidSpecException outdated) {
         // The container runs with the values that its templates had at its start.
         LOG.debug("the templates of the adopted task {} cannot be expanded", id, outdated);
@@ -327,7 +323,7 @@ final class TaskRun {
     }
     Container made = agent.runtime().create(files.context(latest));
     container = made;
-    if (FenceLabels.isSingleWriter(latest.service()) && !(made instanceof TaskLease.Guarded)) {
+    if (FenceLabels.isSingleWriter(latest.service()) && !abilities().hasLeaseGuard()) {
       String text =
           "the runtime of this image has no lease guard, which a single writer needs; run the task as a container or a host process";
       throw new TaskFailure(new Reason.StartFailed(text), text);
@@ -338,10 +334,10 @@ final class TaskRun {
     made.onLinger(why -> loop.execute(() -> lingers(why)));
     readiness.followAddress(made);
     Runnable prepare = () -> then(made.prepare(), _ -> prepared());
-    if (volumes == null && !(made instanceof VolumeUser)) {
+    if (volumes == null && !abilities().keepsVolumeData()) {
       prepare.run();
     } else {
-      volumes().beforePreparation(made, prepare);
+      volumes().beforePreparation(prepare);
     }
   }
 
@@ -399,15 +395,15 @@ final class TaskRun {
   }
 
   private void shareVolumes() {
-    if (container instanceof VolumeUser user) {
-      user.share(VolumeSharing.of(assignment().service()));
+    if (abilities().keepsVolumeData()) {
+      abilities().share(VolumeSharing.of(assignment().service()));
     }
   }
 
   private void passGate() {
-    if (container instanceof VolumeUser user) {
+    if (abilities().keepsVolumeData()) {
       shareVolumes();
-      gate.pass(user, this::startIfAdmitted);
+      gate.pass(abilities(), this::startIfAdmitted);
     } else {
       startIfAdmitted();
     }
@@ -438,12 +434,13 @@ final class TaskRun {
       readiness.followPorts(present);
       readiness.watch(present);
       files.refresh();
-      replaceAtDefect(present);
+      replaceAtDefect();
     }
   }
 
-  private void replaceAtDefect(Container running) {
-    if (running instanceof LastingContainer lasting) {
+  private void replaceAtDefect() {
+    ContainerAbilities lasting = abilities();
+    if (lasting.isLasting()) {
       if (!assignment().service().mode().isJob()) {
         lasting.restartsOn(assignment().service().task().effectiveRestart().condition());
       }
@@ -545,8 +542,7 @@ final class TaskRun {
               ContainerStatus ran = status.container() == null ? valueOf(start) : null;
               TaskStatus last = ran == null ? status : status.withContainer(ran);
               Exit exit = exit();
-              boolean unasked =
-                  container instanceof OwnEnd own ? own.hasEndedUnasked() : endedFirst;
+              boolean unasked = abilities().hasEndedUnasked(endedFirst);
               return files.redacted(
                   withExit(
                       isOfJob() && unasked && exit != null
@@ -568,9 +564,7 @@ final class TaskRun {
   /** Records that the leader has stored the end of this task. */
   void endRecorded() {
     endRecorded = true;
-    if (container instanceof LastingContainer lasting) {
-      lasting.endRecorded();
-    }
+    abilities().endRecorded();
   }
 
   boolean isEndRecorded() {
@@ -581,7 +575,7 @@ final class TaskRun {
    * Checks whether the task's container is beyond this process, because its runtime is detached.
    */
   boolean isDetached() {
-    return container instanceof LastingContainer lasting && lasting.isDetached();
+    return abilities().isDetached();
   }
 
   /**
@@ -590,7 +584,7 @@ final class TaskRun {
    */
   boolean needsLease() {
     return assignment == null
-        ? container instanceof LastingContainer lasting && lasting.isFenced()
+        ? abilities().isFenced()
         : isFenced()
             || FenceLabels.policy(assignment.service()) instanceof DisconnectPolicy.StopAfter;
   }
@@ -609,9 +603,10 @@ final class TaskRun {
 
   private TaskStatus exitStatus(TaskStatus last, Exit exit) {
     TaskStatus end =
-        FinalStatus.exited(last, loop.now(), exit, endFacts(), agent.node(), assignment);
+        FinalStatus.exited(
+            last, loop.now(), exit, abilities().endFacts(), agent.node(), assignment);
     if (end.endCause() == TaskStatus.EndCause.UNKNOWN
-        && endFacts().restartedUnseen()
+        && abilities().endFacts().restartedUnseen()
         && end.state() != TaskState.SHUTDOWN
         && !assignment().service().mode().isJob()
         && !assignment().task().state().isTerminal()) {
@@ -624,8 +619,8 @@ final class TaskRun {
     return end;
   }
 
-  private EndFacts endFacts() {
-    return container instanceof LastingContainer lasting ? lasting.endFacts() : EndFacts.NONE;
+  ContainerAbilities abilities() {
+    return ContainerAbilities.of(container);
   }
 
   private void fail(Throwable failure) {
@@ -743,7 +738,7 @@ final class TaskRun {
    */
   boolean mayClaimStorage() {
     return assignment == null
-        ? !(container instanceof LastingContainer lasting && lasting.isFenced())
+        ? !abilities().isFenced()
         : !isFenced() && !assignment.service().task().container().mounts().isEmpty();
   }
 
@@ -756,7 +751,7 @@ final class TaskRun {
   /** Checks whether the task's container has a named volume, or can write to it. */
   boolean mounts(Volumes.Held volume, boolean forWriting) {
     if (assignment == null
-        || !(container instanceof VolumeUser || container instanceof TaskStorage)
+        || !(abilities().keepsVolumeData() || container instanceof TaskStorage)
         || !Objects.equals(assignment.scope(), volume.scope())) {
       return false;
     }

@@ -1,11 +1,11 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.agent.internal.ContainerAbilities;
+import io.swarm4j.agent.internal.ContainerAbilities.Location;
 import io.swarm4j.agent.internal.DataRemedies;
 import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.VolumeNeeds;
 import io.swarm4j.agent.internal.VolumeNeeds.Need;
-import io.swarm4j.agent.internal.VolumeUser;
-import io.swarm4j.agent.internal.VolumeUser.Location;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
@@ -104,16 +104,17 @@ final class VolumeGate {
   }
 
   /** Runs {@code prepare} once the container may create its volumes. */
-  void beforePreparation(Container container, Runnable prepare) {
-    if (container instanceof VolumeUser user) {
-      user.createVolumesAfter(() -> {
-        CompletableFuture<Void> open = new CompletableFuture<>();
-        loop.execute(() -> {
-          blockedContainer = open;
-          await(false, () -> open.complete(null));
-        });
-        return open;
-      });
+  void beforePreparation(Runnable prepare) {
+    if (run.abilities().keepsVolumeData()) {
+      run.abilities()
+          .createVolumesAfter(() -> {
+            CompletableFuture<Void> open = new CompletableFuture<>();
+            loop.execute(() -> {
+              blockedContainer = open;
+              await(false, () -> open.complete(null));
+            });
+            return open;
+          });
     }
     await(false, prepare);
   }
@@ -133,7 +134,7 @@ final class VolumeGate {
   }
 
   /** Reports the data of an adopted container, which needs no permit because it runs already. */
-  void adopted(VolumeUser container) {
+  void adopted(ContainerAbilities container) {
     container
         .dataUse()
         .whenCompleteAsync(
@@ -267,7 +268,7 @@ final class VolumeGate {
   /** Returns the volumes that the task must create, instead of using ones that exist. */
   private List<String> newVolumes() {
     return needs.volumes().stream()
-        .filter(need -> !need.cache() && run.container() instanceof VolumeUser)
+        .filter(need -> !need.cache() && run.abilities().keepsVolumeData())
         .map(Need::name)
         .filter(name -> agent.volumes().records().mustBeAbsent(key(name)))
         .toList();
@@ -296,11 +297,7 @@ final class VolumeGate {
   private CompletionStage<Map<String, Location>> locate(List<String> names) {
     Map<String, CompletableFuture<Location>> answers = new LinkedHashMap<>();
     for (String name : names) {
-      answers.put(
-          name,
-          run.container() instanceof VolumeUser user
-              ? user.locate(name).toCompletableFuture()
-              : CompletableFuture.completedFuture(Location.UNKNOWN));
+      answers.put(name, run.abilities().locate(name).toCompletableFuture());
     }
     CompletableFuture<Void> all =
         CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new));
@@ -328,7 +325,7 @@ final class VolumeGate {
   private boolean hasNoFormerWriter(Need need) {
     for (TaskId id : need.formerWriters()) {
       TaskRun writer = agent.run(id);
-      if (writer != null && writer.isLive() && writer.container() instanceof VolumeUser) {
+      if (writer != null && writer.isLive() && writer.abilities().keepsVolumeData()) {
         if (report(
             new Reason.AwaitingPredecessor(id),
             "waiting for a stopping task that writes to volume " + need.name())) {
@@ -346,8 +343,8 @@ final class VolumeGate {
    */
   private boolean isPermitted() {
     if (use == null
-        && run.container() instanceof VolumeUser user
-        && !ask(user::dataUse, this::described)) {
+        && run.abilities().keepsVolumeData()
+        && !ask(run.abilities()::dataUse, this::described)) {
       return false;
     }
     VolumeNeeds.Permit permit = needs.permit();

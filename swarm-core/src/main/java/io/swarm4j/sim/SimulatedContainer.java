@@ -14,12 +14,12 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.Volumes;
+import io.swarm4j.agent.internal.ContainerAbilities;
+import io.swarm4j.agent.internal.ContainerAbilities.Location;
 import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.EngineVolumeNames;
 import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.agent.internal.TaskStorage;
-import io.swarm4j.agent.internal.VolumeUser;
-import io.swarm4j.agent.internal.VolumeUser.Location;
 import io.swarm4j.archive.internal.Archive;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * only on the runtime's loop. A large simulation has very many tasks, so futures are created lazily
  * or shared, at the cost of many nullable fields.
  */
-class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser, TaskStorage {
+class SimulatedContainer implements Container, ContainerAbilities, TaskLease.Holder, TaskStorage {
   private static final int KILLED = 137;
   private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
@@ -507,7 +507,7 @@ class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser, Ta
   public CompletionStage<Location> locate(String source) {
     SimulatedDisk disk = runtime.disk();
     if (disk == null) {
-      return VolumeUser.super.locate(source);
+      return ContainerAbilities.super.locate(source);
     }
     boolean exists =
         EngineVolumeNames.isFolder(source)
@@ -559,5 +559,15 @@ class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser, Ta
 
   boolean isPaused() {
     return paused;
+  }
+
+  @Override
+  public boolean hasLeaseGuard() {
+    return true;
+  }
+
+  @Override
+  public boolean keepsVolumeData() {
+    return true;
   }
 }

@@ -1,7 +1,6 @@
 package io.swarm4j.sim;
 
 import io.swarm4j.agent.TaskContext;
-import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.model.internal.FormerTexts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +10,7 @@ import java.util.concurrent.CompletionStage;
  * The container of a single writer, whose engine can forget it or start it again. Like the Docker
  * runtime, it reports an end only when its processes are gone.
  */
-final class SimulatedWriter extends SimulatedContainer implements LastingContainer {
+final class SimulatedWriter extends SimulatedContainer {
   /** How long the node needs to kill the processes of a container that the engine has forgotten. */
   private static final Duration TIME_TO_KILL = Duration.ofMillis(200);
 
@@ -64,6 +63,11 @@ final class SimulatedWriter extends SimulatedContainer implements LastingContain
    */
   @Override
   public boolean ranOnThisKernel() {
+    return true;
+  }
+
+  @Override
+  public boolean isLasting() {
     return true;
   }
 }

@@ -8,7 +8,7 @@ import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.LogSink;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
-import io.swarm4j.agent.internal.LastingContainer;
+import io.swarm4j.agent.internal.ContainerAbilities;
 import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
@@ -164,7 +164,7 @@ public final class ScriptedRuntime implements Runtime {
         : CompletableFuture.failedFuture(failure);
   }
 
-  private final class Scripted implements LastingContainer, TaskLease.Holder {
+  private final class Scripted implements Container, ContainerAbilities, TaskLease.Holder {
     private final CompletableFuture<String> defect = new CompletableFuture<>();
     private final TaskId task;
     private final CompletableFuture<Exit> exit = new CompletableFuture<>();
@@ -178,6 +178,11 @@ public final class ScriptedRuntime implements Runtime {
 
     boolean isRunning() {
       return wasStarted && !exit.isDone();
+    }
+
+    @Override
+    public boolean isLasting() {
+      return true;
     }
 
     @Override

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
-import io.swarm4j.agent.internal.LastingContainer;
+import io.swarm4j.agent.internal.ContainerAbilities;
 import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
@@ -56,7 +56,7 @@ class OperatorActionsTest {
   @TempDir Path data;
   private boolean willRestart;
   private DockerRuntime runtime;
-  private LastingContainer container;
+  private Container container;
   private String id;
 
   private TaskContext database() {
@@ -90,7 +90,7 @@ class OperatorActionsTest {
   private void restartUnderANewName() {
     List<Container> adopted = open("operator-new");
     assertThat(adopted).extracting(Container::task).containsExactly(task.task().id());
-    container = (LastingContainer) adopted.get(0);
+    container = adopted.get(0);
   }
 
   private void atEngine(boolean whileNodeIsDown, String commands) {
@@ -118,7 +118,7 @@ class OperatorActionsTest {
   @BeforeEach
   void start() {
     assertThat(open("operator-old")).isEmpty();
-    container = (LastingContainer) runtime.create(task);
+    container = runtime.create(task);
     id = await(container.start()).id();
   }
 
@@ -144,7 +144,7 @@ class OperatorActionsTest {
 
     atEngine(whileNodeIsDown, commands);
 
-    assertThat(await(container.defect())).contains(defect);
+    assertThat(await(ContainerAbilities.of(container).defect())).contains(defect);
     assertThat(findings()).containsExactly("container " + name);
   }
 
@@ -162,7 +162,7 @@ class OperatorActionsTest {
   void aPausedContainerIsReportedUntilItIsResumed(boolean whileNodeIsDown) {
     atEngine(whileNodeIsDown, "pause ID");
     BlockingQueue<Boolean> pauses = new LinkedBlockingQueue<>();
-    container.onPause(pauses::add);
+    ContainerAbilities.of(container).onPause(pauses::add);
     Polling.until("the pause", () -> Boolean.TRUE.equals(pauses.poll()));
     assertThat(findings()).containsExactly("container " + name);
 
@@ -202,7 +202,7 @@ class OperatorActionsTest {
       boolean recorded, boolean restarts, int kept) {
     await(container.stop(Duration.ZERO));
     if (recorded) {
-      container.endRecorded();
+      ContainerAbilities.of(container).endRecorded();
     }
     willRestart = restarts;
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.Container;
+import io.swarm4j.agent.internal.ContainerAbilities;
 import io.swarm4j.agent.internal.EndFacts;
-import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.RestartPolicy;
@@ -167,7 +167,7 @@ class OutsideStopsTest {
       Container adopted = second.recover().toCompletableFuture().join().get(0);
 
       assertThat(adopted.exit().toCompletableFuture().join().code()).isZero();
-      assertThat(((LastingContainer) adopted).endFacts().stop()).isEqualTo(EndFacts.Stop.BY_NODE);
+      assertThat(((ContainerAbilities) adopted).endFacts().stop()).isEqualTo(EndFacts.Stop.BY_NODE);
     }
   }
 }

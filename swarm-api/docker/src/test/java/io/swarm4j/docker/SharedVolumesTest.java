@@ -91,7 +91,7 @@ class SharedVolumesTest {
                 .labels(Map.of(FenceLabels.SINGLE_WRITER, "/data", FenceLabels.USED, "/data"))
                 .context());
     container.prepare().toCompletableFuture().join();
-    ((TaskLease.Guarded) container).runUnder(lease);
+    ((TaskLease.Holder) container).runUnder(lease);
     return container;
   }
 
@@ -167,7 +167,7 @@ class SharedVolumesTest {
   }
 
   private void expireSoon(Container container) {
-    ((TaskLease.Guarded) container)
+    ((TaskLease.Holder) container)
         .runUnder(new TaskLease(clock, MonotonicTime.now(clock).plus(Duration.ofSeconds(1))));
   }
 

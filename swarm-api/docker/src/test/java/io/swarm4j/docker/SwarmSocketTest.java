@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.agent.Container;
-import io.swarm4j.agent.internal.LastingContainer;
+import io.swarm4j.agent.internal.ContainerAbilities;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.UnavailableException;
@@ -121,7 +121,7 @@ class SwarmSocketTest {
 
     assertThat(runtime.recover().toCompletableFuture().join())
         .hasSize(2)
-        .filteredOn(each -> ((LastingContainer) each).defect().toCompletableFuture().isDone())
+        .filteredOn(each -> ((ContainerAbilities) each).defect().toCompletableFuture().isDone())
         .extracting(Container::task)
         .containsExactly(proxy.task());
     assertThat(HOSTS.host(0).docker("ps", "-q", "--filter", "label=io.swarm4j.owner=" + owner))

@@ -6,12 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.Volumes;
+import io.swarm4j.agent.internal.ContainerAbilities;
+import io.swarm4j.agent.internal.ContainerAbilities.Location;
+import io.swarm4j.agent.internal.ContainerAbilities.Obstacle;
 import io.swarm4j.agent.internal.DataUse;
-import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.agent.internal.VolumeSites;
-import io.swarm4j.agent.internal.VolumeUser;
-import io.swarm4j.agent.internal.VolumeUser.Location;
-import io.swarm4j.agent.internal.VolumeUser.Obstacle;
 import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.model.ContainerSpec;
@@ -103,15 +102,15 @@ class TaskVolumesTest {
   }
 
   private static Optional<Obstacle> obstacle(Container container) {
-    return await(((VolumeUser) container).obstacleToStart());
+    return await(((ContainerAbilities) container).obstacleToStart());
   }
 
   private static Location locate(Container container, String source) {
-    return await(((VolumeUser) container).locate(source));
+    return await(((ContainerAbilities) container).locate(source));
   }
 
   private static DataUse dataUse(Container container) {
-    return await(((VolumeUser) container).dataUse());
+    return await(((ContainerAbilities) container).dataUse());
   }
 
   /** Starts a task, appends a row, removes the container, and returns all rows. */
@@ -186,7 +185,7 @@ class TaskVolumesTest {
     host.docker("exec", id, "sh", "-c", "printf a > /db/data/rows");
 
     Container adopted = await(runtime.recover()).getFirst();
-    ((LastingContainer) adopted).resume(former);
+    ((ContainerAbilities) adopted).resume(former);
     DataUse use = dataUse(adopted);
     await(adopted.stop(Duration.ZERO));
     await(adopted.remove());

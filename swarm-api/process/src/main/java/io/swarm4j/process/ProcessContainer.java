@@ -16,6 +16,7 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TaskLog;
+import io.swarm4j.agent.internal.ContainerAbilities;
 import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.LastUsage;
 import io.swarm4j.agent.internal.LeaseGuard;
@@ -27,7 +28,6 @@ import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.agent.internal.TaskStorage;
 import io.swarm4j.agent.internal.VolumeSharing;
-import io.swarm4j.agent.internal.VolumeUser;
 import io.swarm4j.archive.internal.Archive;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
@@ -82,7 +82,7 @@ import org.slf4j.LoggerFactory;
  * TaskLauncher} rewrites the paths and addresses in its command.
  */
 final class ProcessContainer extends SteppedContainer
-    implements TaskLease.Guarded, VolumeUser, TaskStorage {
+    implements ContainerAbilities, TaskLease.Holder, TaskStorage {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessContainer.class);
   private static final long LAST_OUTPUT_SECONDS = 2;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
@@ -692,5 +692,15 @@ final class ProcessContainer extends SteppedContainer
       LOG.debug(
           "task={} is stopped without a final sample of its resource usage", context.name(), late);
     }
+  }
+
+  @Override
+  public boolean hasLeaseGuard() {
+    return true;
+  }
+
+  @Override
+  public boolean keepsVolumeData() {
+    return true;
   }
 }

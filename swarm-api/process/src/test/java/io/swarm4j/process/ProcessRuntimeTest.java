@@ -613,12 +613,12 @@ class ProcessRuntimeTest {
     Loop clock = new VirtualTime(1).newLoop("agent");
     TaskLease lease = new TaskLease(clock, MonotonicTime.now(clock).plus(Duration.ofMinutes(5)));
     Container early = runtime.create(TestTask.of(spec).labels(labels).context());
-    ((TaskLease.Guarded) early).runUnder(lease);
+    ((TaskLease.Holder) early).runUnder(lease);
     assertThatThrownBy(() -> await(early.start())).hasMessageContaining("is empty");
 
     Files.createFile(share.resolve("data"));
     Container writer = runtime.create(TestTask.of(spec).labels(labels).context());
-    ((TaskLease.Guarded) writer).runUnder(lease);
+    ((TaskLease.Holder) writer).runUnder(lease);
     await(writer.start());
     lease.renew(MonotonicTime.now(clock).plus(Duration.ofMillis(10)));
     lease.publish(Duration.ZERO);

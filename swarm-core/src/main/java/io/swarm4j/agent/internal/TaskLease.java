@@ -30,9 +30,6 @@ public final class TaskLease {
     void runUnder(TaskLease lease);
   }
 
-  /** Implemented by containers that can be stopped at the end of a lease without the agent. */
-  public interface Guarded extends Holder {}
-
   public TaskLease(Loop clock, MonotonicTime deadline) {
     this.clock = clock;
     this.deadline = deadline;

@@ -18,8 +18,8 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TaskLog;
+import io.swarm4j.agent.internal.ContainerAbilities;
 import io.swarm4j.agent.internal.ListeningSockets;
-import io.swarm4j.agent.internal.OwnEnd;
 import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.agent.internal.UnknownImage;
@@ -65,7 +65,7 @@ import org.jspecify.annotations.Nullable;
  * so a task whose threads ignore interrupts keeps running until the runtime is closed and abandons
  * it.
  */
-final class JvmContainer extends SteppedContainer implements TaskLease.Holder, OwnEnd {
+final class JvmContainer extends SteppedContainer implements ContainerAbilities, TaskLease.Holder {
   /** How long a command may take to end after its interrupt. */
   private static final Duration COMMAND_END_LIMIT = Duration.ofSeconds(2);
 
@@ -331,7 +331,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder, O
   }
 
   @Override
-  public boolean hasEndedUnasked() {
+  public boolean hasEndedUnasked(boolean exitedFirst) {
     LiveTask task = live;
     return task != null && task.hasEndedUnasked();
   }

@@ -1,7 +1,7 @@
 package io.swarm4j.internal.faults;
 
 import io.swarm4j.agent.Container;
-import io.swarm4j.agent.internal.LastingContainer;
+import io.swarm4j.agent.internal.ContainerAbilities;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.faults.LocalTasks.LocalTask;
 import io.swarm4j.model.Reason;
@@ -59,7 +59,7 @@ final class Outages {
     Set<Class<?>> types = new LinkedHashSet<>(List.of(Container.class));
     for (Class<?> type = task.container().getClass(); type != null; type = type.getSuperclass()) {
       for (Class<?> implemented : type.getInterfaces()) {
-        if (implemented.getPackageName().equals(LastingContainer.class.getPackageName())) {
+        if (implemented.getPackageName().equals(ContainerAbilities.class.getPackageName())) {
           types.add(implemented);
         }
       }

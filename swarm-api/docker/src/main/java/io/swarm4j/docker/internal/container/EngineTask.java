@@ -11,7 +11,7 @@ import io.swarm4j.agent.LogSink;
 import io.swarm4j.agent.ProcessTable;
 import io.swarm4j.agent.SteppedContainer;
 import io.swarm4j.agent.TaskFailure;
-import io.swarm4j.agent.internal.EngineContainer;
+import io.swarm4j.agent.internal.ContainerAbilities;
 import io.swarm4j.agent.internal.LastUsage;
 import io.swarm4j.agent.internal.TaskStorage;
 import io.swarm4j.archive.internal.Archive;
@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link SteppedContainer} orders the lifecycle steps on the runtime's loop. The steps run on
  * several threads, so shared fields must be volatile or atomic.
  */
-public abstract class EngineTask extends SteppedContainer implements EngineContainer, TaskStorage {
+public abstract class EngineTask extends SteppedContainer
+    implements ContainerAbilities, TaskStorage {
   /** The exit code of a container that was killed. */
   protected static final int KILLED = 137;
 
@@ -222,8 +223,9 @@ public abstract class EngineTask extends SteppedContainer implements EngineConta
   }
 
   @Override
-  public String nameOnEngine() {
-    return name.endsWith("." + task()) ? ContainerNames.shown(name) : name + "." + task();
+  public Optional<String> nameOnEngine() {
+    return Optional.of(
+        name.endsWith("." + task()) ? ContainerNames.shown(name) : name + "." + task());
   }
 
   /** Lets the log readers begin. The log can be followed only after the container has started. */

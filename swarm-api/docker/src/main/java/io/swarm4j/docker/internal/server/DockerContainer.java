@@ -15,17 +15,15 @@ import io.swarm4j.agent.LogSink;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.agent.internal.ContainerAbilities.Location;
+import io.swarm4j.agent.internal.ContainerAbilities.Obstacle;
 import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.EndFacts;
 import io.swarm4j.agent.internal.EndFacts.Watch;
 import io.swarm4j.agent.internal.LastUsage;
-import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.agent.internal.LeaseGuard;
 import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.agent.internal.VolumeSharing;
-import io.swarm4j.agent.internal.VolumeUser;
-import io.swarm4j.agent.internal.VolumeUser.Location;
-import io.swarm4j.agent.internal.VolumeUser.Obstacle;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineWatch;
 import io.swarm4j.docker.internal.container.ContainerLabels;
@@ -81,8 +79,7 @@ import org.slf4j.LoggerFactory;
  * and it is inspected again after every outage. Calls to the engine are retried during an outage,
  * so each step must tolerate that an unanswered call has already taken effect.
  */
-final class DockerContainer extends EngineTask
-    implements LastingContainer, TaskLease.Guarded, VolumeUser {
+final class DockerContainer extends EngineTask implements TaskLease.Holder {
   private static final Logger LOG = LoggerFactory.getLogger(DockerContainer.class);
   private static final int MAX_RECREATIONS = 2;
   private static final long WRITER_POLL_MILLIS = 500;
@@ -1236,5 +1233,20 @@ final class DockerContainer extends EngineTask
       throw new TaskFailure(
           new Reason.Stopped("interrupted"), "the wait for a volume was interrupted", stop);
     }
+  }
+
+  @Override
+  public boolean isLasting() {
+    return true;
+  }
+
+  @Override
+  public boolean hasLeaseGuard() {
+    return true;
+  }
+
+  @Override
+  public boolean keepsVolumeData() {
+    return true;
   }
 }
