@@ -1,6 +1,7 @@
 package io.swarm4j.process;
 
 import io.swarm4j.agent.internal.MarkedProcesses;
+import io.swarm4j.agent.internal.ProcessStat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -24,20 +25,8 @@ import java.util.regex.Pattern;
 final class ProcFs {
   private static final Path PROC = Path.of("/proc");
   private static final String MARK = MarkedProcess.VARIABLE + "=";
-  // The kernel reports times in ticks of USER_HZ, which is 100 per second.
-  private static final long NANOS_PER_TICK = 10_000_000;
+
   private static final Pattern RESIDENT_SET = Pattern.compile("Max resident set +(\\w+) +(\\w+)");
-  private static final int PARENT = 1;
-  private static final int SESSION = 3;
-
-  /**
-   * The indexes of the {@code stat} fields that hold the user and system time of a process and of
-   * its reaped children.
-   */
-  private static final List<Integer> CPU_TICKS = List.of(11, 12, 13, 14);
-
-  private static final int THREADS = 17;
-  private static final int START_TICKS = 19;
 
   /**
    * The bit mask of signals 32 and 33, which are left out when checking which signals a process
@@ -54,11 +43,11 @@ final class ProcFs {
    * @throws IOException if this JVM lacks a file descriptor, so that the list would be incomplete
    */
   static List<MarkedProcess> processes() throws IOException {
-    return all((pid, fields) ->
+    return all((pid, stat) ->
         new MarkedProcess(
             pid,
-            Long.parseLong(fields[PARENT]),
-            Long.parseLong(fields[SESSION]),
+            stat.parent(),
+            stat.session(),
             markIn(MarkedProcesses.readOrThrow(pid, "environ")),
             residentSetLimitIn(MarkedProcesses.readOrThrow(pid, "limits")).split(" ", 2)[0]));
   }
@@ -66,28 +55,22 @@ final class ProcFs {
   /** Returns the CPU time that each process has used, or an empty list if that is unknown. */
   static List<Accounted> accounts() {
     try {
-      return all((pid, fields) ->
-          new Accounted(
-              pid,
-              Long.parseLong(fields[PARENT]),
-              Long.parseLong(fields[SESSION]),
-              NANOS_PER_TICK
-                  * CPU_TICKS.stream().mapToLong(at -> Long.parseLong(fields[at])).sum()));
+      return all((pid, stat) -> new Accounted(pid, stat.parent(), stat.session(), stat.cpuNanos()));
     } catch (IOException unknown) {
       return List.of();
     }
   }
 
   private interface ProcessReader<T> {
-    T read(long pid, String[] statFields) throws IOException;
+    T read(long pid, ProcessStat stat) throws IOException;
   }
 
   private static <T> List<T> all(ProcessReader<T> reader) throws IOException {
     List<T> found = new ArrayList<>();
     for (long pid : pids()) {
-      Optional<String[]> fields = statFields(MarkedProcesses.readOrThrow(pid, "stat"));
-      if (fields.isPresent()) {
-        found.add(reader.read(pid, fields.get()));
+      Optional<ProcessStat> stat = living(MarkedProcesses.readOrThrow(pid, "stat"));
+      if (stat.isPresent()) {
+        found.add(reader.read(pid, stat.get()));
       }
     }
     return found;
@@ -112,10 +95,10 @@ final class ProcFs {
    * even after a reboot.
    */
   static Optional<String> start(long pid) {
-    Optional<String[]> stat = statFields(read(PROC.resolve(pid + "/stat")));
+    Optional<ProcessStat> stat = living(read(PROC.resolve(pid + "/stat")));
     if (stat.isPresent()) {
       return Optional.of(
-          read(PROC.resolve("sys/kernel/random/boot_id")).strip() + "/" + stat.get()[START_TICKS]);
+          read(PROC.resolve("sys/kernel/random/boot_id")).strip() + "/" + stat.get().startTicks());
     }
     return ProcessHandle.of(pid)
         .flatMap(handle -> handle.info().startInstant())
@@ -151,9 +134,9 @@ final class ProcFs {
     StringBuilder states = new StringBuilder();
     try (DirectoryStream<Path> threads = Files.newDirectoryStream(PROC.resolve(pid + "/task"))) {
       for (Path thread : threads) {
-        String text = read(thread.resolve("stat"));
-        int name = text.lastIndexOf(") ");
-        states.append(name < 0 ? "" : text.substring(name + 2, name + 3));
+        ProcessStat.parse(read(thread.resolve("stat")))
+            .map(ProcessStat::state)
+            .ifPresent(states::append);
       }
     } catch (IOException | DirectoryIteratorException ended) {
       return "";
@@ -212,21 +195,9 @@ final class ProcFs {
         .orElse("");
   }
 
-  /**
-   * Returns the fields of {@code /proc/<pid>/stat} that follow the command name, starting with the
-   * state. Returns an empty optional if the process has exited.
-   */
-  private static Optional<String[]> statFields(String text) {
-    // The command name may contain any character, including parentheses.
-    int name = text.lastIndexOf(") ");
-    if (name < 0) {
-      return Optional.empty();
-    }
-    String[] fields = text.substring(name + 2).split(" ");
-    // A zombie state describes only the main thread, so the process counts as exited only if it has
-    // no other threads.
-    boolean dead = fields[0].equals("Z") || fields[0].equals("X");
-    return dead && Integer.parseInt(fields[THREADS]) <= 1 ? Optional.empty() : Optional.of(fields);
+  /** Parses the {@code stat} file of a process. The result is empty if the process has exited. */
+  private static Optional<ProcessStat> living(String text) {
+    return ProcessStat.parse(text).filter(stat -> !stat.hasExited());
   }
 
   private static String markIn(String environment) {

@@ -1,5 +1,6 @@
 package io.swarm4j.server;
 
+import io.swarm4j.agent.internal.ProcessStat;
 import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
@@ -7,8 +8,6 @@ import io.swarm4j.model.internal.Durations;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.SocketTimeoutException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -239,10 +238,6 @@ final class RestartCommand implements Callable<Integer> {
     if (!pid.matches("\\d{1,18}") || ProcessHandle.of(Long.parseLong(pid)).isEmpty()) {
       return false;
     }
-    try {
-      return !Files.readString(Path.of("/proc", pid, "stat")).matches("(?s).*\\) Z .*");
-    } catch (IOException withoutProc) {
-      return true;
-    }
+    return ProcessStat.of(Long.parseLong(pid)).filter(ProcessStat::hasExited).isEmpty();
   }
 }

@@ -126,9 +126,7 @@ public record MarkedProcesses(String file, String mark, String variable, String 
 
   /** Returns the start time of a process as the kernel counts it, or "0" if the process is gone. */
   static String birth(long pid) {
-    String stat = read(pid, "stat");
-    String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
-    return fields.length > 19 ? fields[19] : "0";
+    return ProcessStat.of(pid).map(ProcessStat::startTicks).orElse("0");
   }
 
   /**

@@ -1,11 +1,10 @@
 package io.swarm4j.programs.internal;
 
+import io.swarm4j.agent.internal.SocketRow;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -17,23 +16,14 @@ import java.util.stream.Stream;
  *     /proc/<pid>/fd} name them
  */
 record WildcardListeners(List<String> sockets) {
-  private static final int INODE = 9;
 
   static WildcardListeners on(int port) {
-    List<String> found = new ArrayList<>();
-    for (String table : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
-      try (Stream<String> rows = Files.lines(Path.of(table), StandardCharsets.US_ASCII)) {
-        rows.map(row -> row.strip().split(" +"))
-            .filter(cells -> cells.length > INODE && cells[3].equals("0A"))
-            .filter(cells -> cells[1].matches("0+:.*"))
-            .filter(cells -> Integer.parseInt(cells[1].split(":")[1], 16) == port)
-            .forEach(cells -> found.add("socket:[" + cells[INODE] + "]"));
-      } catch (IOException | UncheckedIOException absent) {
-        // Skips this file. It is missing if the system is not Linux, and /proc/net/tcp6 is also
-        // missing without IPv6.
-      }
-    }
-    return new WildcardListeners(found);
+    return new WildcardListeners(
+        SocketRow.all(SocketRow.TCP).stream()
+            .filter(row -> row.isListening() && row.localPort() == port)
+            .filter(row -> row.localAddress().isAnyLocalAddress())
+            .map(row -> "socket:[" + row.inode() + "]")
+            .toList());
   }
 
   /**

@@ -1,8 +1,10 @@
 package io.swarm4j.network.dataplane.kernel;
 
+import io.swarm4j.agent.internal.SocketRow;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.PortSpec.Protocol;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
+import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -15,14 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param sockets the listening TCP sockets and the unconnected UDP sockets
  */
 record HostListeners(Set<Socket> sockets) {
-  private static final String LISTENING = "0A";
-  private static final String UNCONNECTED = "07";
-  private static final int LOCAL = 1;
-  private static final int REMOTE = 2;
-  private static final int STATE = 3;
-  private static final int HEX = 16;
-  private static final int V4_DIGITS = 8;
-
   /**
    * A listening socket.
    *
@@ -38,31 +32,23 @@ record HostListeners(Set<Socket> sockets) {
     Set<Socket> found = new HashSet<>();
     Protocol protocol = Protocol.TCP;
     for (String line : tables.lines().toList()) {
-      String[] words = line.strip().split("\\s+");
+      SocketRow row = SocketRow.parse(line).orElse(null);
       if (line.contains("local_address")) {
         protocol = line.contains("drops") ? Protocol.UDP : Protocol.TCP;
-      } else if (words.length > STATE) {
-        boolean open =
-            protocol == Protocol.TCP
-                ? words[STATE].equals(LISTENING)
-                : words[STATE].equals(UNCONNECTED) && words[REMOTE].endsWith(":0000");
-        if (open) {
-          add(protocol, words[LOCAL], found);
-        }
+      } else if (row != null
+          && (protocol == Protocol.TCP ? row.isListening() : row.isUnconnected())) {
+        add(protocol, row, found);
       }
     }
     return new HostListeners(found);
   }
 
-  private static void add(Protocol protocol, String local, Set<Socket> found) {
-    int colon = local.indexOf(':');
-    String address = local.substring(0, colon);
-    int port = Integer.parseInt(local.substring(colon + 1), HEX);
-    if (address.chars().allMatch(digit -> digit == '0')) {
-      found.add(new Socket(protocol, null, port));
-    } else if (address.length() == V4_DIGITS) {
-      int bits = Integer.reverseBytes((int) Long.parseLong(address, HEX));
-      found.add(new Socket(protocol, Ip.v4(bits), port));
+  private static void add(Protocol protocol, SocketRow row, Set<Socket> found) {
+    InetAddress address = row.localAddress();
+    if (address.isAnyLocalAddress()) {
+      found.add(new Socket(protocol, null, row.localPort()));
+    } else if (row.isIpv4()) {
+      found.add(new Socket(protocol, Ip.parse(address.getHostAddress()), row.localPort()));
     }
   }
 

@@ -3,14 +3,12 @@ package io.swarm4j.docker.internal.container;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.command.InspectExecResponse;
+import io.swarm4j.agent.internal.MarkedProcesses;
+import io.swarm4j.agent.internal.ProcessStat;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.Transports;
 import io.swarm4j.time.internal.Times;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -105,14 +103,15 @@ record CommandKiller(
    * A local socket may lead to another machine, so the process must be in the container's cgroup.
    */
   private boolean isOnThisMachine(long pid) {
-    return Transports.isLocal(engine.address()) && read(pid, "cgroup").contains(container);
+    return Transports.isLocal(engine.address())
+        && MarkedProcesses.read(pid, "cgroup").contains(container);
   }
 
   /**
    * Returns the id that a process has inside the container, or an empty string if it is unknown.
    */
   private String pidInContainer(long pid) {
-    return (isOnThisMachine(pid) ? read(pid, "status") : "")
+    return (isOnThisMachine(pid) ? MarkedProcesses.read(pid, "status") : "")
         .lines()
         .filter(line -> line.startsWith("NSpid:"))
         .map(line -> line.substring(line.lastIndexOf('\t') + 1))
@@ -156,7 +155,7 @@ record CommandKiller(
     while (true) {
       List<ProcessHandle> all =
           ProcessHandle.allProcesses()
-              .filter(each -> read(each.pid(), "cgroup").contains(container))
+              .filter(each -> MarkedProcesses.read(each.pid(), "cgroup").contains(container))
               .toList();
       int known;
       do {
@@ -183,20 +182,10 @@ record CommandKiller(
   }
 
   private boolean belongs(long pid, Set<Long> found) {
-    String stat = read(pid, "stat");
-    String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
-    return (fields.length > 3
-            && (found.contains(Long.valueOf(fields[1])) || found.contains(Long.valueOf(fields[3]))))
-        || read(pid, "environ").contains(marker);
-  }
-
-  private static String read(long pid, String file) {
-    try {
-      return Files.readString(
-          Path.of("/proc", Long.toString(pid), file), StandardCharsets.ISO_8859_1);
-    } catch (IOException endedOrNotLinux) {
-      return "";
-    }
+    return ProcessStat.of(pid)
+            .filter(stat -> found.contains(stat.parent()) || found.contains(stat.session()))
+            .isPresent()
+        || MarkedProcesses.read(pid, "environ").contains(marker);
   }
 
   private InspectExecResponse inspect(String id) {

@@ -4,17 +4,17 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarm4j.agent.Container.Usage;
+import io.swarm4j.agent.internal.SocketRow;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Measures the resource usage of one running container. The methods block.
@@ -31,9 +31,6 @@ import java.util.Set;
  */
 public record ContainerMeter(Path root, String id, long pid, boolean countsConnections) {
   private static final String UNIFIED = "";
-  private static final String LISTEN = "0A";
-  // The codes of the TCP states ESTABLISHED and CLOSE_WAIT.
-  private static final Set<String> OPEN = Set.of("01", "08");
 
   Usage read(EngineConnection engine) throws IOException {
     Optional<Usage> local = fromFiles();
@@ -162,21 +159,14 @@ public record ContainerMeter(Path root, String id, long pid, boolean countsConne
   }
 
   /** Counts the open TCP connections to ports on which the container listens. */
-  private long inbound() throws IOException {
-    Set<String> listening = new HashSet<>();
-    List<String> open = new ArrayList<>();
-    for (Path table : List.of(proc("net/tcp"), proc("net/tcp6"))) {
-      for (String row : Files.exists(table) ? lines(table) : List.<String>of()) {
-        String[] cells = row.strip().split(" +", 5);
-        String port = cells[1].substring(cells[1].indexOf(':') + 1);
-        if (cells[3].equals(LISTEN)) {
-          listening.add(port);
-        } else if (OPEN.contains(cells[3])) {
-          open.add(port);
-        }
-      }
-    }
-    return open.stream().filter(listening::contains).count();
+  private long inbound() {
+    List<SocketRow> rows = SocketRow.all(List.of(proc("net/tcp"), proc("net/tcp6")));
+    Set<Integer> listening =
+        rows.stream()
+            .filter(SocketRow::isListening)
+            .map(SocketRow::localPort)
+            .collect(Collectors.toSet());
+    return rows.stream().filter(row -> row.isOpen() && listening.contains(row.localPort())).count();
   }
 
   private Path proc(String file) {
