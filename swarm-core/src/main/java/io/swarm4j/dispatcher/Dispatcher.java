@@ -27,7 +27,6 @@ import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.LanClaims;
 import io.swarm4j.store.internal.LostRevisions;
-import io.swarm4j.store.internal.OtherGroupCalls;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.volume.internal.StorageClaims;
@@ -56,11 +55,6 @@ import org.jspecify.annotations.Nullable;
 public final class Dispatcher implements Reconciler {
 
   private static final String NOT_LEADING = "this manager does not lead the swarm";
-
-  static {
-    OtherGroupCalls.grant(
-        (dispatcher, worker) -> ((Dispatcher) dispatcher).calledFromOtherGroup(worker));
-  }
 
   private final Store store;
   private final Loop loop;
@@ -131,7 +125,7 @@ public final class Dispatcher implements Reconciler {
    * Records that a worker has called, but still belongs to another Raft group. A new leader then
    * waits longer before it replaces the worker's tasks. May be called from any thread.
    */
-  void calledFromOtherGroup(NodeId worker) {
+  public void calledFromOtherGroup(NodeId worker) {
     loop.execute(() -> liveness.calledFromOtherGroup(worker));
   }
 

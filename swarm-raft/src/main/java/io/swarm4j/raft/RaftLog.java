@@ -52,11 +52,6 @@ public final class RaftLog implements ReplicatedLog {
   /** How long a manager whose disk was full waits before each attempt to resume, in seconds. */
   private static final long RESUME_DELAY_SECONDS = 1;
 
-  static {
-    LogHealth.grant(log -> ((RaftLog) log).health());
-    Appenders.grant(log -> ((RaftLog) log).appenders());
-  }
-
   private final RaftOptions options;
   private final boolean fixedVoters;
   private final CountDownLatch closing = new CountDownLatch(1);
@@ -284,11 +279,12 @@ public final class RaftLog implements ReplicatedLog {
     return health().trouble().map(Trouble::message);
   }
 
-  private synchronized Optional<Appenders> appenders() {
+  /** Returns the appenders, or an empty optional if the log was never opened. */
+  public synchronized Optional<Appenders> appenders() {
     return Optional.ofNullable(node).map(RaftNode::appenders);
   }
 
-  private synchronized LogHealth health() {
+  public synchronized LogHealth health() {
     return node == null || closed ? LogHealth.WELL : node.health();
   }
 

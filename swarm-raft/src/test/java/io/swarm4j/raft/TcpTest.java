@@ -150,7 +150,7 @@ class TcpTest {
       group.start(at(freeAddress(), id));
       add(id);
     }
-    Appenders appenders = Appenders.of(group.get("a").log).orElseThrow();
+    Appenders appenders = group.get("a").log.appenders().orElseThrow();
 
     group.stop("c");
     long turnsBefore = appenders.turns();
@@ -213,7 +213,7 @@ class TcpTest {
     private final long before;
 
     HeartbeatCount(RaftLog leader, Duration regular) {
-      this.appenders = Appenders.of(leader).orElseThrow();
+      this.appenders = leader.appenders().orElseThrow();
       this.regular = regular;
       this.before = appenders.heartbeats();
     }

@@ -17,7 +17,6 @@ import io.swarm4j.network.lb.Balancer;
 import io.swarm4j.network.lb.BalancerConfig;
 import io.swarm4j.network.lb.Frontend;
 import io.swarm4j.network.lb.Serving;
-import io.swarm4j.network.lb.internal.PartialUpdates;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -244,7 +243,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
       return;
     }
     dirty = false;
-    if (balancer != null && PartialUpdates.of(balancer).hasLostListener()) {
+    if (balancer != null && balancer.hasLostListener()) {
       cache.clear();
     }
     FrontendPlan plan = FrontendPlan.of(view, endpoints, machine, halted, down, cache);
@@ -288,9 +287,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     return CompletableFuture.completedFuture(plan.frontends())
         .thenApply(frontends -> new BalancerConfig(revision, frontends))
         .thenCompose(config ->
-            plan.isWhole()
-                ? target.apply(config)
-                : PartialUpdates.of(target).replace(plan.replaced(), config));
+            plan.isWhole() ? target.apply(config) : target.replace(plan.replaced(), config));
   }
 
   /** Reports all published ports as closed, and makes the next plan whole. */

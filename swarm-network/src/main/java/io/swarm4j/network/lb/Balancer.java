@@ -5,7 +5,6 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.internal.BackendConnections;
 import io.swarm4j.network.internal.BackendRelays;
 import io.swarm4j.network.internal.LoopThreads;
-import io.swarm4j.network.lb.internal.PartialUpdates;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,10 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Balancer implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
-
-  static {
-    PartialUpdates.install(balancer -> balancer.new Partial());
-  }
 
   private final Counters counters = new Counters();
   private final LoopThreads threads;
@@ -87,18 +82,6 @@ public final class Balancer implements AutoCloseable {
    */
   public CompletionStage<Applied> apply(BalancerConfig config) {
     return request(result -> reconciler.submit(config, result));
-  }
-
-  private final class Partial extends PartialUpdates {
-    @Override
-    public boolean hasLostListener() {
-      return loops.stream().anyMatch(loop -> loop.hasLostListener);
-    }
-
-    @Override
-    public CompletionStage<Applied> replace(List<Frontend> gone, BalancerConfig added) {
-      return request(result -> reconciler.replace(gone, added, result));
-    }
   }
 
   private CompletionStage<Applied> request(Consumer<CompletableFuture<Applied>> submit) {
@@ -339,5 +322,21 @@ public final class Balancer implements AutoCloseable {
     public Balancer build() {
       return new Balancer(this);
     }
+  }
+
+  /** Checks whether a socket has closed unexpectedly, which only a whole configuration repairs. */
+  public boolean hasLostListener() {
+    return loops.stream().anyMatch(loop -> loop.hasLostListener);
+  }
+
+  /**
+   * Replaces some frontends, with the guarantees of {@link #apply}. The previous request must have
+   * succeeded. The result lists no open addresses, and only the bind failures of the added
+   * frontends.
+   *
+   * @param gone the frontends of the current configuration to remove or replace
+   */
+  public CompletionStage<Applied> replace(List<Frontend> gone, BalancerConfig added) {
+    return request(result -> reconciler.replace(gone, added, result));
   }
 }

@@ -3,7 +3,6 @@ package io.swarm4j.network.lb;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.internal.BackendConnections;
 import io.swarm4j.network.internal.SocketLimit;
-import io.swarm4j.network.lb.internal.PartialUpdates;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.InvalidSpecException;
-import io.swarm4j.network.lb.internal.PartialUpdates;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +99,8 @@ class FrontendDifferenceTest {
 
   private static void replace(BalancerFixture fixture, List<Frontend> gone, List<Frontend> added)
       throws Exception {
-    PartialUpdates.of(fixture.balancer())
+    fixture
+        .balancer()
         .replace(gone, new BalancerConfig(fixture.nextRevision(), added))
         .toCompletableFuture()
         .get(20, TimeUnit.SECONDS);

@@ -69,7 +69,6 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
-import io.swarm4j.store.internal.OtherGroupCalls;
 import io.swarm4j.store.internal.StateDigest;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.SwarmClock;
@@ -833,7 +832,7 @@ public final class ManagerPart implements AutoCloseable {
     @Override
     public void calledFromOtherGroup(NodeIdentity worker) {
       rivals.calledByWorker(worker.node());
-      OtherGroupCalls.report(manager.dispatcher(), worker.node());
+      manager.dispatcher().calledFromOtherGroup(worker.node());
     }
 
     @Override

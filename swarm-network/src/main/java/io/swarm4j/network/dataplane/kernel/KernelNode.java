@@ -17,7 +17,6 @@ import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.dataplane.kernel.KernelPlanner.ConnectedContainer;
 import io.swarm4j.network.dns.Askers.Outlook;
 import io.swarm4j.network.internal.LanNetworks;
-import io.swarm4j.network.internal.RestartSupport;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -54,10 +53,6 @@ public final class KernelNode {
   private static final Logger log = LoggerFactory.getLogger(KernelNode.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration ENCRYPTION_RETRY = Duration.ofSeconds(30);
-
-  static {
-    RestartSupport.grant(node -> ((KernelNode) node).new Restarts());
-  }
 
   private final NodeId node;
   private final KernelPlane plane;
@@ -646,33 +641,6 @@ public final class KernelNode {
         });
   }
 
-  private final class Restarts extends RestartSupport {
-    @Override
-    public void beginAfter(Function<Map<NetworkId, Ip>, CompletionStage<?>> listen) {
-      loop.execute(() -> firstListen = listen);
-    }
-
-    @Override
-    public CompletionStage<List<String>> handOverNames() {
-      return CompletableFuture.supplyAsync(
-              () -> {
-                intended.handOverNames();
-                return applyLocalChange();
-              },
-              loop)
-          .thenCompose(done -> done)
-          .thenApplyAsync(_ -> tasksAskingThisNode(), loop);
-    }
-
-    @Override
-    public void avoid(Set<TaskId> silent) {
-      loop.execute(() -> {
-        intended.avoid(silent);
-        applyLocalChange();
-      });
-    }
-  }
-
   private List<String> tasksAskingThisNode() {
     List<String> names = new ArrayList<>();
     namespaces.forEach((id, namespace) -> {
@@ -704,5 +672,44 @@ public final class KernelNode {
   /** Returns the latest revision that has been applied to the kernel. */
   public long appliedRevision() {
     return applied.revision();
+  }
+
+  /**
+   * Delays the first configuration until the node's name server has tried to listen. That
+   * configuration takes back the queries that an earlier process has {@linkplain #handOverNames
+   * handed over}. Call this method before the node receives its first state.
+   *
+   * @param listen opens the name server on those of the node's addresses that the host still has
+   */
+  public void beginAfter(Function<Map<NetworkId, Ip>, CompletionStage<?>> listen) {
+    loop.execute(() -> firstListen = listen);
+  }
+
+  /**
+   * Redirects the DNS queries of this node's containers to other nodes, because this process is
+   * about to end. The next process of the node takes the queries back.
+   *
+   * @return a stage that completes with the names of the tasks for which no other node can answer
+   */
+  public CompletionStage<List<String>> handOverNames() {
+    return CompletableFuture.supplyAsync(
+            () -> {
+              intended.handOverNames();
+              return applyLocalChange();
+            },
+            loop)
+        .thenCompose(done -> done)
+        .thenApplyAsync(_ -> tasksAskingThisNode(), loop);
+  }
+
+  /**
+   * Sets the tasks of other nodes that get no new connections from this node, because they do not
+   * answer. A service that has no other ready task keeps them.
+   */
+  public void avoid(Set<TaskId> silent) {
+    loop.execute(() -> {
+      intended.avoid(silent);
+      applyLocalChange();
+    });
   }
 }

@@ -1,13 +1,10 @@
 package io.swarm4j.raft.internal.ratis;
 
-import io.swarm4j.store.Log;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -17,7 +14,6 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The log appenders of a Raft member that communicates over gRPC. While the member leads, each
@@ -26,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class Appenders {
   /** Name of the Ratis parameter through which {@link Grpc} gets the member's instance. */
   public static final String PARAMETER = "swarm4j.appenders";
-
-  private static volatile @Nullable Function<Log, Optional<Appenders>> finder;
 
   private final Map<RaftPeerId, PacedLogAppender> appenders = new ConcurrentHashMap<>();
 
@@ -57,19 +51,6 @@ public final class Appenders {
         }
       };
     }
-  }
-
-  /**
-   * Sets the function behind {@link #of}. The log's class calls this when it is loaded, because its
-   * public methods must not mention internal types.
-   */
-  public static void grant(Function<Log, Optional<Appenders>> ofLog) {
-    finder = ofLog;
-  }
-
-  /** Returns the appenders of a replicated log, or an empty optional if it was never opened. */
-  public static Optional<Appenders> of(Log log) {
-    return Objects.requireNonNull(finder, "no replicated log exists yet").apply(log);
   }
 
   /** Notifies the appenders that an entry was committed. */

@@ -24,7 +24,6 @@ import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
 import io.swarm4j.network.dns.AddressHolders;
 import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.network.dns.DnsServer;
-import io.swarm4j.network.internal.RestartSupport;
 import io.swarm4j.network.internal.Underlay;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
@@ -208,7 +207,7 @@ public final class KernelPlaneSession {
     }
     try {
       List<String> unserved =
-          node.thenCompose(made -> RestartSupport.of(made).handOverNames())
+          node.thenCompose(KernelNode::handOverNames)
               .toCompletableFuture()
               .get(HANDOVER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
       if (!unserved.isEmpty()) {
@@ -262,9 +261,9 @@ public final class KernelPlaneSession {
             .build();
     names = new KernelNameSockets(server, loop);
     probes = new DataPathProbes(id, states, path, loop);
-    RestartSupport restarts = RestartSupport.of(made);
-    awaited = new AwaitedTasks(id, states, new TcpProber(enter), loop, restarts::avoid);
-    restarts.beginAfter(names()::listenOnExisting);
+
+    awaited = new AwaitedTasks(id, states, new TcpProber(enter), loop, made::avoid);
+    made.beginAfter(names()::listenOnExisting);
     path.setCallbacks(probes()::receive, made::refresh);
     confine(made);
     loop.execute(() -> follow(id, made, start, states, feed));

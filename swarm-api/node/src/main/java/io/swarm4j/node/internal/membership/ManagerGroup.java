@@ -25,7 +25,6 @@ import io.swarm4j.raft.RaftMember;
 import io.swarm4j.raft.RaftOptionsBuilder;
 import io.swarm4j.raft.RaftTiming;
 import io.swarm4j.raft.RaftTransport;
-import io.swarm4j.raft.internal.ratis.Appenders;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
@@ -284,11 +283,11 @@ public final class ManagerGroup {
 
   /** Announces the next commits to a follower without delay, because it has forwarded a write. */
   public void expediteCommitsTo(NodeId follower) {
-    Appenders.of(log).ifPresent(appenders -> appenders.expedite(follower.toString()));
+    log.appenders().ifPresent(appenders -> appenders.expedite(follower.toString()));
   }
 
   public LogHealth health() {
-    return LogHealth.of(log);
+    return log.health();
   }
 
   /**
