@@ -23,7 +23,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.process.ProcessRuntime;
 import io.swarm4j.sim.FaultScript;
 import io.swarm4j.sim.InjectedFault;
-import io.swarm4j.store.seal.SafeFile;
+import io.swarm4j.os.internal.SafeFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -8,28 +8,35 @@ module io.swarm4j.network {
   requires jdk.unsupported;
 
   exports io.swarm4j.network.dataplane;
-  exports io.swarm4j.network.dataplane.kernel;
   exports io.swarm4j.network.ipam;
-  exports io.swarm4j.network.lb;
-  exports io.swarm4j.network to
+
+  exports io.swarm4j.network.internal to
       io.swarm4j,
       io.swarm4j.docker,
       io.swarm4j.engine,
       io.swarm4j.node;
-  exports io.swarm4j.network.allocator to
+  exports io.swarm4j.network.internal.allocator to
+      io.swarm4j;
+  exports io.swarm4j.network.internal.dataplane to
       io.swarm4j,
+      io.swarm4j.engine,
       io.swarm4j.node;
-  exports io.swarm4j.network.dns to
+  exports io.swarm4j.network.internal.dns to
       io.swarm4j,
       io.swarm4j.docker,
       io.swarm4j.node;
-  exports io.swarm4j.network.endpoint to
+  exports io.swarm4j.network.internal.endpoint to
       io.swarm4j,
       io.swarm4j.node;
-  exports io.swarm4j.network.internal to
+  exports io.swarm4j.network.internal.ipam to
       io.swarm4j,
+      io.swarm4j.engine,
+      io.swarm4j.node;
+  exports io.swarm4j.network.internal.kernel to
       io.swarm4j.docker;
-  exports io.swarm4j.network.ports to
+  exports io.swarm4j.network.internal.lb to
+      io.swarm4j.docker;
+  exports io.swarm4j.network.internal.ports to
       io.swarm4j,
       io.swarm4j.node;
 }

@@ -6,6 +6,7 @@ module io.swarm4j.scheduler {
   requires org.slf4j;
 
   exports io.swarm4j.scheduler;
+
   exports io.swarm4j.scheduler.internal to
       io.swarm4j,
       io.swarm4j.node;

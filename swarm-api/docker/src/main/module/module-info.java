@@ -12,6 +12,6 @@ module io.swarm4j.docker {
 
   exports io.swarm4j.docker;
 
-  provides io.swarm4j.internal.ContainerRuntimes.Provider with
+  provides io.swarm4j.internal.runtime.ContainerRuntimes.Provider with
       io.swarm4j.docker.internal.RuntimeProvider;
 }

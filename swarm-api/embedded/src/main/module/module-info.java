@@ -9,38 +9,58 @@ module io.swarm4j {
 
   exports io.swarm4j;
   exports io.swarm4j.compose;
+  exports io.swarm4j.sim;
+
   exports io.swarm4j.internal.admission to
       io.swarm4j.engine,
       io.swarm4j.node,
       io.swarm4j.spring;
-  exports io.swarm4j.internal.api to
-      io.swarm4j.engine,
-      io.swarm4j.micrometer,
-      io.swarm4j.node,
-      io.swarm4j.server;
   exports io.swarm4j.internal.assembly to
+      io.swarm4j.node;
+  exports io.swarm4j.internal.calls to
+      io.swarm4j.docker,
       io.swarm4j.node;
   exports io.swarm4j.internal.explain to
       io.swarm4j.engine;
-  exports io.swarm4j.internal.jobs to
-      io.swarm4j.spring;
-  exports io.swarm4j.internal.network to
-      io.swarm4j.node;
-  exports io.swarm4j.internal.workers to
+  exports io.swarm4j.internal.host to
+      io.swarm4j.engine,
+      io.swarm4j.junit,
       io.swarm4j.node,
       io.swarm4j.spring;
-  exports io.swarm4j.internal to
+  exports io.swarm4j.internal.jobs to
+      io.swarm4j.micrometer,
+      io.swarm4j.spring;
+  exports io.swarm4j.internal.leader to
+      io.swarm4j.engine,
+      io.swarm4j.node;
+  exports io.swarm4j.internal.network to
+      io.swarm4j.node;
+  exports io.swarm4j.internal.nodes to
+      io.swarm4j.engine,
+      io.swarm4j.node;
+  exports io.swarm4j.internal.runtime to
       io.swarm4j.docker,
       io.swarm4j.engine,
       io.swarm4j.junit,
       io.swarm4j.node,
-      io.swarm4j.process,
       io.swarm4j.programs,
-      io.swarm4j.server,
+      io.swarm4j.server;
+  exports io.swarm4j.internal.scopes to
+      io.swarm4j.engine;
+  exports io.swarm4j.internal.services to
+      io.swarm4j.docker,
+      io.swarm4j.engine,
+      io.swarm4j.node;
+  exports io.swarm4j.internal.stacks to
+      io.swarm4j.server;
+  exports io.swarm4j.internal.streams to
+      io.swarm4j.node;
+  exports io.swarm4j.internal.workers to
+      io.swarm4j.node,
       io.swarm4j.spring;
 
   uses io.swarm4j.StandIn;
-  uses io.swarm4j.internal.ContainerRuntimes.Provider;
-  uses io.swarm4j.internal.ProgramImages.Provider;
-  uses io.swarm4j.store.ReplicatedLogs;
+  uses io.swarm4j.internal.runtime.ContainerRuntimes.Provider;
+  uses io.swarm4j.internal.runtime.ProgramImages.Provider;
+  uses io.swarm4j.store.internal.ReplicatedLogs;
 }

@@ -8,6 +8,6 @@ module io.swarm4j.programs {
   requires java.management;
   requires org.slf4j;
 
-  provides io.swarm4j.internal.ProgramImages.Provider with
+  provides io.swarm4j.internal.runtime.ProgramImages.Provider with
       io.swarm4j.programs.internal.ProgramProvider;
 }

@@ -1,7 +1,7 @@
 package io.swarm4j.examples;
 
 import io.swarm4j.Swarm;
-import io.swarm4j.server.TemporaryFolder;
+import io.swarm4j.server.internal.TemporaryFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,9 @@
 package io.swarm4j.examples;
 
 import io.swarm4j.examples.apps.SampleImages;
-import io.swarm4j.server.CommandLineRunner;
-import io.swarm4j.server.NodeCommand;
+import io.swarm4j.examples.tools.Simulate;
+import io.swarm4j.server.internal.CommandLineRunner;
+import io.swarm4j.server.internal.NodeCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -3,7 +3,7 @@ package io.swarm4j.examples;
 import io.swarm4j.Swarm;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.examples.check.CompanyCheck;
-import io.swarm4j.server.StackFiles;
+import io.swarm4j.server.internal.StackFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;

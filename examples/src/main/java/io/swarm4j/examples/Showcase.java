@@ -8,7 +8,7 @@ import io.swarm4j.examples.terminal.Reasons;
 import io.swarm4j.examples.terminal.Screen;
 import io.swarm4j.examples.terminal.StateTable;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.server.StackLaunch;
+import io.swarm4j.server.internal.StackLaunch;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,7 +3,7 @@ package io.swarm4j.examples;
 import io.swarm4j.Swarm;
 import io.swarm4j.examples.apps.SampleImages;
 import io.swarm4j.model.Check;
-import io.swarm4j.server.RuntimeKind;
+import io.swarm4j.server.internal.RuntimeKind;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.swarm4j.examples;
 
 import io.swarm4j.compose.Stack;
-import io.swarm4j.server.StackFiles;
+import io.swarm4j.server.internal.StackFiles;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

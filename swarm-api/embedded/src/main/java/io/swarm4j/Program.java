@@ -1,9 +1,9 @@
 package io.swarm4j;
 
-import io.swarm4j.agent.ImageNames;
-import io.swarm4j.internal.ProgramImages;
-import io.swarm4j.internal.ProgramSpec;
-import io.swarm4j.internal.ProgramSpec.Kind;
+import io.swarm4j.agent.internal.ImageNames;
+import io.swarm4j.internal.runtime.ProgramImages;
+import io.swarm4j.internal.runtime.ProgramSpec;
+import io.swarm4j.internal.runtime.ProgramSpec.Kind;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;

@@ -1,6 +1,6 @@
 package io.swarm4j;
 
-import io.swarm4j.internal.api.FailedWaits;
+import io.swarm4j.internal.services.FailedWaits;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;

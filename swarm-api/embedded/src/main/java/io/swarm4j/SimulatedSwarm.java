@@ -1,7 +1,5 @@
 package io.swarm4j;
 
-import io.swarm4j.internal.SimulatedEngine;
-import io.swarm4j.internal.assembly.SimulatedBackend;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.Service;
@@ -9,7 +7,9 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.sim.FaultScript;
+import io.swarm4j.sim.SimulatedBackend;
 import io.swarm4j.sim.SimulatedCluster;
+import io.swarm4j.sim.SimulatedEngine;
 import io.swarm4j.sim.SimulatedImage;
 import io.swarm4j.sim.SimulatedNetwork;
 import io.swarm4j.sim.SimulationOptions;

@@ -1,6 +1,6 @@
 package io.swarm4j;
 
-import io.swarm4j.internal.InstalledPrograms;
+import io.swarm4j.internal.runtime.InstalledPrograms;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

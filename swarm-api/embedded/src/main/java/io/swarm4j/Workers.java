@@ -1,7 +1,7 @@
 package io.swarm4j;
 
-import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.internal.HostFacts;
 import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.agent.jvm.JvmRuntime;

@@ -18,7 +18,7 @@ import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.store.Actor;
+import io.swarm4j.store.internal.Actor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -16,7 +16,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.network.dataplane.LoopbackLease;
+import io.swarm4j.network.internal.dataplane.LoopbackLease;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.testing.LiveFolder;
 import io.swarm4j.testing.Surroundings;

@@ -3,7 +3,7 @@ package io.swarm4j;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarm4j.internal.SwarmInternals;
+import io.swarm4j.internal.host.SwarmInternals;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;

@@ -3,8 +3,8 @@ package io.swarm4j;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.agent.jvm.JvmTask;
-import io.swarm4j.internal.Host;
-import io.swarm4j.internal.Turns;
+import io.swarm4j.internal.calls.Turns;
+import io.swarm4j.internal.host.Host;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
-import io.swarm4j.agent.protocol.ToTask;
+import io.swarm4j.agent.internal.protocol.ToTask;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UnavailableException;
 import java.io.ByteArrayInputStream;

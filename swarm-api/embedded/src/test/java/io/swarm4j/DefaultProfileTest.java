@@ -3,7 +3,7 @@ package io.swarm4j;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarm4j.agent.HostFacts;
+import io.swarm4j.agent.internal.HostFacts;
 import io.swarm4j.agent.jvm.JvmTask;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.NetworkSpec;

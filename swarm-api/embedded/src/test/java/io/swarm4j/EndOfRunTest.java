@@ -2,7 +2,7 @@ package io.swarm4j;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.internal.Host;
+import io.swarm4j.internal.host.Host;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.time.AdjustableTime;
 import io.swarm4j.time.internal.RealThread;

@@ -27,7 +27,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.sim.SimulatedImage;
-import io.swarm4j.store.internal.RequestTable;
+import io.swarm4j.store.internal.queue.RequestTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

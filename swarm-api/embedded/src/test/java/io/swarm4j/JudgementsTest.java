@@ -2,8 +2,8 @@ package io.swarm4j;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.internal.SwarmInternals;
 import io.swarm4j.internal.explain.Judgements;
+import io.swarm4j.internal.host.SwarmInternals;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.ServiceMode;

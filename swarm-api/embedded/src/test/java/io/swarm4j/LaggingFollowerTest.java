@@ -32,7 +32,7 @@ import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.internal.Encoded;
 import io.swarm4j.store.internal.LostRevisions;
-import io.swarm4j.store.internal.RequestTable;
+import io.swarm4j.store.internal.queue.RequestTable;
 import io.swarm4j.time.VirtualTime;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

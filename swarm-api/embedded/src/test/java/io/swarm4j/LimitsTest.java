@@ -3,8 +3,8 @@ package io.swarm4j;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarm4j.internal.Host;
-import io.swarm4j.internal.api.ServicesApi;
+import io.swarm4j.internal.host.Host;
+import io.swarm4j.internal.services.ServicesApi;
 import io.swarm4j.model.Affinity;
 import io.swarm4j.model.ConfigReference;
 import io.swarm4j.model.ConfigSpec;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.agent.Runtime;
-import io.swarm4j.internal.admission.NetworkSurroundings;
+import io.swarm4j.internal.runtime.NetworkSurroundings;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.JobPolicy;

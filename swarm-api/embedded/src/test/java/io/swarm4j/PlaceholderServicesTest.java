@@ -2,12 +2,12 @@ package io.swarm4j;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.internal.Guests;
-import io.swarm4j.model.GuestServices;
+import io.swarm4j.internal.services.Guests;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.GuestServices;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -2,7 +2,6 @@ package io.swarm4j;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.model.Affinity;
 import io.swarm4j.model.ResourceRequirements;
 import io.swarm4j.model.Resources;
@@ -12,6 +11,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.sim.SimulatedCluster;
+import io.swarm4j.sim.SimulatedEngine;
 import io.swarm4j.sim.SimulatedImage;
 import io.swarm4j.sim.SimulationOptions;
 import io.swarm4j.sim.Users;

@@ -4,7 +4,6 @@ import static io.swarm4j.SimSwarm.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
@@ -18,6 +17,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.sim.SimulatedCluster;
+import io.swarm4j.sim.SimulatedEngine;
 import io.swarm4j.sim.SimulatedImage;
 import io.swarm4j.sim.SimulationOptions;
 import io.swarm4j.sim.Users;

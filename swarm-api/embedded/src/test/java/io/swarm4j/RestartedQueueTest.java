@@ -1,9 +1,9 @@
 package io.swarm4j;
 
-import static io.swarm4j.assembly.internal.SimulatedCallers.QUEUED_JOB;
+import static io.swarm4j.sim.SimulatedCallers.QUEUED_JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.internal.assembly.RequestLedger;
+import io.swarm4j.sim.RequestLedger;
 import io.swarm4j.time.RealTime;
 import java.nio.file.Path;
 import java.time.Duration;

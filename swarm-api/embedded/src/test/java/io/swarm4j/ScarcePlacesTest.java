@@ -2,7 +2,6 @@ package io.swarm4j;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.model.Affinity;
 import io.swarm4j.model.Dependency;
 import io.swarm4j.model.Dependency.DependencyCondition;
@@ -20,6 +19,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.sim.SimulatedCluster;
+import io.swarm4j.sim.SimulatedEngine;
 import io.swarm4j.sim.SimulatedImage;
 import io.swarm4j.sim.SimulationOptions;
 import io.swarm4j.sim.Users;

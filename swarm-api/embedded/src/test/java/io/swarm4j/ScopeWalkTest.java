@@ -3,10 +3,10 @@ package io.swarm4j;
 import static io.swarm4j.SimSwarm.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.store.View;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

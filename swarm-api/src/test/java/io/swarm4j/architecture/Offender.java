@@ -1,6 +1,6 @@
 package io.swarm4j.architecture;
 
-import io.swarm4j.dispatcher.Orphans;
+import io.swarm4j.dispatcher.internal.Orphans;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Placement;

@@ -16,17 +16,17 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import io.swarm4j.dispatcher.Orphans;
-import io.swarm4j.internal.Host;
+import io.swarm4j.dispatcher.internal.Orphans;
+import io.swarm4j.internal.host.Host;
 import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskBuilder;
 import io.swarm4j.model.TaskStatus;
-import io.swarm4j.store.Confinement;
-import io.swarm4j.store.codec.RecordCodec;
+import io.swarm4j.store.internal.Confinement;
 import io.swarm4j.store.internal.RecordKind;
+import io.swarm4j.store.internal.codec.RecordCodec;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -174,7 +174,8 @@ final class Rules {
             "io.swarm4j.server..",
             Modules.JAVA_AGENT) // The server and the Java agent control their JVM.
         .and()
-        .doNotHaveFullyQualifiedName("io.swarm4j.internal.ExitHook") // An application asks for it.
+        .doNotHaveFullyQualifiedName(
+            "io.swarm4j.internal.host.ExitHook") // An application asks for it.
         .should(not(Forbidden.theHost()))
         .because("an embedded engine leaves the JVM's end and its handlers to the host");
   }

@@ -7,7 +7,6 @@ import io.swarm4j.agent.internal.CopyFacts;
 import io.swarm4j.agent.internal.FileRequest;
 import io.swarm4j.agent.internal.VolumeStorage;
 import io.swarm4j.internal.admission.CronCalendar;
-import io.swarm4j.internal.jobs.CallTickets;
 import io.swarm4j.internal.workers.WorkerPauses;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Cluster;
@@ -42,14 +41,15 @@ import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
 import io.swarm4j.model.internal.FenceLabels;
-import io.swarm4j.orchestrator.RunBacklog;
+import io.swarm4j.orchestrator.internal.RunBacklog;
 import io.swarm4j.store.Change;
-import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.Epochs;
 import io.swarm4j.store.internal.LanClaims;
-import io.swarm4j.store.internal.QueuedRequest;
 import io.swarm4j.store.internal.ScopeLogins;
+import io.swarm4j.store.internal.StoreTransaction;
+import io.swarm4j.store.internal.queue.CallTickets;
+import io.swarm4j.store.internal.queue.QueuedRequest;
 import io.swarm4j.volume.internal.JoinOrder;
 import io.swarm4j.volume.internal.LastSlots;
 import io.swarm4j.volume.internal.PendingDeletions;
@@ -148,7 +148,7 @@ final class SampleRecords {
     TaskGrants.setAddress(tx, task, "10.0.0.7");
     TaskGrants.withhold(tx, task(writer, 2));
 
-    Class<?> attempts = Class.forName("io.swarm4j.orchestrator.DeletedAttempts");
+    Class<?> attempts = Class.forName("io.swarm4j.orchestrator.internal.DeletedAttempts");
     call(attempts, "add", tx, task, 5);
     call(attempts, "add", tx, task.withMeta(new Meta(1, NOW, NOW.plusSeconds(1))), 5);
   }

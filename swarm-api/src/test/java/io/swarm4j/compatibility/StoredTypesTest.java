@@ -7,10 +7,10 @@ import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.VolumeNeeds;
 import io.swarm4j.agent.internal.VolumeReport;
 import io.swarm4j.model.StoreObject;
-import io.swarm4j.store.LogEntry;
-import io.swarm4j.store.history.Chunk;
+import io.swarm4j.store.internal.LogEntry;
 import io.swarm4j.store.internal.LostRevisions;
-import io.swarm4j.store.internal.QueuedRequest;
+import io.swarm4j.store.internal.history.Chunk;
+import io.swarm4j.store.internal.queue.QueuedRequest;
 import io.swarm4j.volume.internal.LastSlots;
 import io.swarm4j.volume.internal.ServerClaims;
 import io.swarm4j.volume.internal.VolumeProbes;
@@ -87,7 +87,7 @@ class StoredTypesTest {
     roots.put("volume.report", VolumeReport.class);
     roots.put("snapshot", StoreObject.class);
     try {
-      roots.put("history", Class.forName("io.swarm4j.store.history.Steps"));
+      roots.put("history", Class.forName("io.swarm4j.store.internal.history.Steps"));
       for (Field method :
           Class.forName("io.swarm4j.node.internal.rpc.NodeProtocol").getDeclaredFields()) {
         if (method.getType() == MethodDescriptor.class) {

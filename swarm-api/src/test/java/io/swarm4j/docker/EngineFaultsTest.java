@@ -8,7 +8,7 @@ import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.docker.EngineProxy.Fate;
-import io.swarm4j.engine.json.NodeJson;
+import io.swarm4j.engine.internal.json.NodeJson;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.FileTarget;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.NodeOptions;
 import io.swarm4j.engine.EngineApi;
-import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Node.Availability;
+import io.swarm4j.model.internal.GuestServices;
 import io.swarm4j.testing.DockerCli;
 import io.swarm4j.testing.Surroundings;
 import java.io.IOException;

@@ -21,7 +21,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.node.SwarmNode;
-import io.swarm4j.store.internal.RequestTable;
+import io.swarm4j.store.internal.queue.RequestTable;
 import io.swarm4j.testing.DockerCli;
 import io.swarm4j.testing.DockerCli.Said;
 import io.swarm4j.testing.DockerHosts;

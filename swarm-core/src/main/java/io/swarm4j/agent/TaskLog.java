@@ -1,6 +1,7 @@
 package io.swarm4j.agent;
 
 import io.swarm4j.agent.LogSink.Stream;
+import io.swarm4j.agent.internal.LineSplitter;
 import io.swarm4j.time.Time;
 import java.io.OutputStream;
 import java.util.LinkedHashSet;

@@ -1,5 +1,7 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.Names;
+import io.swarm4j.model.internal.NodeAttribute;
 import java.util.Locale;
 import java.util.Set;
 

@@ -1,5 +1,6 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.UnknownLevelException;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,8 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.Names;
 import io.swarm4j.model.internal.RecordText;
+import io.swarm4j.model.internal.Template;
 import java.util.Map;
 
 /**

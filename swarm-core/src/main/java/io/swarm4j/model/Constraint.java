@@ -2,6 +2,7 @@ package io.swarm4j.model;
 
 import static io.swarm4j.model.Placement.Platform.imageArchitecture;
 
+import io.swarm4j.model.internal.NodeAttribute;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -3,6 +3,7 @@ package io.swarm4j.model;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.swarm4j.model.internal.RecordText;
 import io.swarm4j.model.internal.StoredText;
+import io.swarm4j.model.internal.Template;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

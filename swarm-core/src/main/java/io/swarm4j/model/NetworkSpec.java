@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.model.internal.Names;
 import io.swarm4j.model.internal.RecordText;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,6 +2,7 @@ package io.swarm4j.model;
 
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.internal.NodeLabels;
 import io.swarm4j.model.internal.RecordText;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.model.internal.NodeLabels;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;

@@ -2,6 +2,7 @@ package io.swarm4j.model;
 
 import io.swarm4j.model.Affinity.Kind;
 import io.swarm4j.model.Fault.Code;
+import io.swarm4j.model.internal.NodeAttribute;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;

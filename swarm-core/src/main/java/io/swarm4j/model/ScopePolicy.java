@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.swarm4j.model.MovePolicy.LocalData;
+import io.swarm4j.model.internal.NodeAttribute;
 import io.swarm4j.model.internal.Prefixes;
 import io.swarm4j.model.internal.RecordText;
 import java.time.Duration;

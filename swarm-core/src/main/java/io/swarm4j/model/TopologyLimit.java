@@ -1,5 +1,6 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.NodeAttribute;
 import java.util.Set;
 
 /**

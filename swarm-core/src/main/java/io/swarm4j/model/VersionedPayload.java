@@ -1,5 +1,7 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.Template;
+
 /** One stored version of a secret or config. */
 public sealed interface VersionedPayload permits Secret, Config {
 

@@ -2,6 +2,7 @@ package io.swarm4j.security;
 
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Payload;
+import io.swarm4j.security.internal.Certificates;
 import io.swarm4j.time.Chance;
 import java.math.BigInteger;
 import java.security.MessageDigest;

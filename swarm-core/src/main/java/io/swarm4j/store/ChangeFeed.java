@@ -2,6 +2,7 @@ package io.swarm4j.store;
 
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.ScopeId;
+import io.swarm4j.store.internal.Confinement;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;

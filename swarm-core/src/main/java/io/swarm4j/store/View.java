@@ -1,5 +1,7 @@
 package io.swarm4j.store;
 
+import io.swarm4j.store.internal.TableView;
+
 /**
  * An immutable snapshot of the swarm's state at one revision. {@code Swarm.view()} returns the
  * latest snapshot.

@@ -1,9 +1,7 @@
 /**
- * Gives users access to running tasks through a manager. It reads the logs of many tasks as one
- * stream, runs commands in tasks, and attaches to them.
+ * The types with which an application reads the logs of tasks, and restricts the commands in them.
  *
- * <p>Start with {@link io.swarm4j.stream.LogQuery} to read logs, and with {@link
- * io.swarm4j.stream.AccessPolicy} to restrict commands.
+ * <p>Start with {@link io.swarm4j.stream.LogQuery} and {@link io.swarm4j.stream.AccessPolicy}.
  */
 @NullMarked
 package io.swarm4j.stream;

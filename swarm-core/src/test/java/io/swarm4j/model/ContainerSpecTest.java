@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.Placement.SpreadPreference;
+import io.swarm4j.model.internal.BuiltInNetworks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

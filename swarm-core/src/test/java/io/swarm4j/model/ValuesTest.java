@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.agent.TaskContext.TaskFile;
-import io.swarm4j.agent.protocol.Assignment;
-import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.agent.internal.protocol.Assignment;
+import io.swarm4j.agent.internal.protocol.ToNode;
 import io.swarm4j.store.Change;
-import io.swarm4j.store.LogEntry;
+import io.swarm4j.store.internal.LogEntry;
 import io.swarm4j.testing.Feature;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Ids;

@@ -1,10 +1,10 @@
 package io.swarm4j.testing;
 
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.store.Log;
-import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Log;
+import io.swarm4j.store.internal.LogEntry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

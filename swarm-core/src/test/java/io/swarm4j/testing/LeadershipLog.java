@@ -1,8 +1,8 @@
 package io.swarm4j.testing;
 
-import io.swarm4j.store.Log;
-import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.Log;
+import io.swarm4j.store.internal.LogEntry;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

@@ -1,5 +1,6 @@
 package io.swarm4j.raft;
 
+import io.swarm4j.raft.internal.RaftRecovery;
 import io.swarm4j.store.View;
 import java.nio.file.Path;
 import java.util.List;

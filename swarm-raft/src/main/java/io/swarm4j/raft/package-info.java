@@ -1,9 +1,6 @@
 /**
- * The log that replicates a swarm's state among its managers, based on Apache Ratis. Start with
- * {@link io.swarm4j.raft.RaftLog}.
- *
- * <p>Applications do not need this package, because a swarm with several managers sets up the log
- * automatically.
+ * Contains {@link io.swarm4j.raft.RecoveryPlan}, which describes the recovery of a swarm that has
+ * lost the majority of its managers.
  */
 @NullMarked
 package io.swarm4j.raft;

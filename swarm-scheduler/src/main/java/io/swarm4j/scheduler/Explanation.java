@@ -3,6 +3,8 @@ package io.swarm4j.scheduler;
 import io.swarm4j.model.Account;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.scheduler.internal.PlacementEngine;
+import io.swarm4j.scheduler.internal.Scheduler;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

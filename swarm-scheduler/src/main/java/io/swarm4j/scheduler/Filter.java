@@ -2,6 +2,7 @@ package io.swarm4j.scheduler;
 
 import io.swarm4j.model.Node;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.scheduler.internal.Texts;
 
 /**
  * A custom condition that a node must meet to run a task. Custom filters run after the built-in

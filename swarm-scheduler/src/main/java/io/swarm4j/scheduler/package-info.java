@@ -1,10 +1,8 @@
 /**
- * Chooses a node for each task, and explains why a task cannot be placed. Decisions are
- * deterministic.
+ * Explains why a task cannot be placed, and lets an application change how tasks are placed.
  *
- * <p>Applications usually only read an {@link io.swarm4j.scheduler.Explanation}. To change how
- * tasks are placed, start with {@link io.swarm4j.scheduler.PlacementOptions}. To read the
- * implementation, start with {@link io.swarm4j.scheduler.Scheduler}.
+ * <p>Applications usually only read an {@link io.swarm4j.scheduler.Explanation}. To change the
+ * placement, start with {@link io.swarm4j.scheduler.PlacementOptions}.
  */
 @NullMarked
 package io.swarm4j.scheduler;

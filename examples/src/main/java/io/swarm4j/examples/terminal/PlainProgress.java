@@ -1,8 +1,8 @@
 package io.swarm4j.examples.terminal;
 
 import io.swarm4j.Swarm;
-import io.swarm4j.event.Relocation;
 import io.swarm4j.event.SwarmEvent;
+import io.swarm4j.event.internal.Relocation;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;

@@ -1,6 +1,6 @@
 package io.swarm4j.examples.terminal;
 
-import io.swarm4j.event.Relocation;
+import io.swarm4j.event.internal.Relocation;
 import io.swarm4j.examples.terminal.TextTable.Cell;
 import io.swarm4j.examples.terminal.TextTable.Style;
 import io.swarm4j.model.Node;

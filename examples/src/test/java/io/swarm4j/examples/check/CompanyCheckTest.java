@@ -7,7 +7,7 @@ import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.examples.apps.SampleImages;
-import io.swarm4j.network.dataplane.LoopbackLease;
+import io.swarm4j.network.internal.dataplane.LoopbackLease;
 import io.swarm4j.testing.Surroundings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.swarm4j.examples.apps.SampleImages;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.network.dataplane.LoopbackLease;
+import io.swarm4j.network.internal.dataplane.LoopbackLease;
 import io.swarm4j.testing.Surroundings;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,8 +2,8 @@ package io.swarm4j.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarm4j.ImageResolver;
-import io.swarm4j.agent.BlockingWork;
-import io.swarm4j.agent.HostFacts;
+import io.swarm4j.agent.internal.BlockingWork;
+import io.swarm4j.agent.internal.HostFacts;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineConnection.Answer;
 import io.swarm4j.docker.internal.client.EngineFailures;

@@ -2,9 +2,9 @@ package io.swarm4j.docker;
 
 import io.swarm4j.docker.internal.server.MemoryFolder;
 import io.swarm4j.docker.internal.server.SocketMounts;
-import io.swarm4j.internal.OwnedFolders;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.store.seal.FileErrors;
+import io.swarm4j.os.internal.FileErrors;
+import io.swarm4j.os.internal.OwnedFolders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

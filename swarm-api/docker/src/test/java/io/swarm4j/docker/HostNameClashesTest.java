@@ -5,11 +5,11 @@ import static io.swarm4j.docker.DockerSwarmChecks.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Swarm;
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.Polling;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.swarm4j.docker;
 import com.sun.jna.Function;
 import com.sun.jna.NativeLibrary;
 import io.swarm4j.model.Ip;
-import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
+import io.swarm4j.network.internal.kernel.NetworkNamespace;
 import io.swarm4j.testing.DockerHosts.Host;
 import java.nio.file.Path;
 

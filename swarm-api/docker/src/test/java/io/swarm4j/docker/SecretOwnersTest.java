@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.docker.EngineProxy.Fate;
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.ChangePolicy;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.FileTarget;
@@ -14,6 +13,7 @@ import io.swarm4j.model.Mount;
 import io.swarm4j.model.SecretReference;
 import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.Polling;
 import java.io.IOException;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.agent.Container;
-import io.swarm4j.agent.internal.MarkedProcesses;
 import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.os.internal.MarkedProcesses;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.Polling;
 import io.swarm4j.testing.TestTask;

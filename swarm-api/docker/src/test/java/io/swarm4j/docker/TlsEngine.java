@@ -1,6 +1,6 @@
 package io.swarm4j.docker;
 
-import io.swarm4j.store.internal.LocalFiles;
+import io.swarm4j.os.internal.LocalFiles;
 import io.swarm4j.testing.DockerHosts;
 import java.io.IOException;
 import java.math.BigInteger;

@@ -14,7 +14,7 @@ import io.swarm4j.archive.internal.TarWriter;
 import io.swarm4j.docker.DockerRuntimeContractTest;
 import io.swarm4j.docker.TlsEngine;
 import io.swarm4j.docker.internal.pod.TestPods;
-import io.swarm4j.internal.ContainerRuntimes;
+import io.swarm4j.internal.runtime.ContainerRuntimes;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Mount;

@@ -2,8 +2,8 @@ package io.swarm4j.compose;
 
 import io.swarm4j.model.Check;
 import io.swarm4j.model.InvalidSpecException;
-import io.swarm4j.model.Names;
 import io.swarm4j.model.internal.ImageReference;
+import io.swarm4j.model.internal.Names;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;

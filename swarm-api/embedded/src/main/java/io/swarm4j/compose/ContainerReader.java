@@ -11,7 +11,7 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Privileges;
 import io.swarm4j.model.SecretReference;
-import io.swarm4j.model.Template;
+import io.swarm4j.model.internal.Template;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

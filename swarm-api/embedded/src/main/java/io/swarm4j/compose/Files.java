@@ -1,6 +1,6 @@
 package io.swarm4j.compose;
 
-import io.swarm4j.internal.ConfinedFolder;
+import io.swarm4j.os.internal.ConfinedFolder;
 import io.swarm4j.text.internal.TextFile;
 import java.io.File;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.orchestrator.DependencyCycle;
+import io.swarm4j.orchestrator.internal.DependencyCycle;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

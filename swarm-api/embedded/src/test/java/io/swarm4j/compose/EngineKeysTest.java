@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
-import io.swarm4j.internal.BuildOrder;
+import io.swarm4j.internal.runtime.BuildOrder;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.EngineOptions;
 import io.swarm4j.model.PortSpec;

@@ -9,7 +9,6 @@ import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.formation.internal.MemberReplacement;
 import io.swarm4j.formation.internal.Standing.Phase;
-import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.Node;

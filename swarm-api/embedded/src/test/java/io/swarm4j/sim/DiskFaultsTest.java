@@ -3,7 +3,6 @@ package io.swarm4j.sim;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.swarm4j.sim;
 
-import io.swarm4j.store.Log;
-import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Log;
+import io.swarm4j.store.internal.LogEntry;
 import java.util.concurrent.CompletionStage;
 
 /**

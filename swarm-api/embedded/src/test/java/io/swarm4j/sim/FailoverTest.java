@@ -5,7 +5,6 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.InvalidSpecException;

@@ -4,8 +4,8 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
-import io.swarm4j.store.Log;
-import io.swarm4j.store.LogEntry;
+import io.swarm4j.store.internal.Log;
+import io.swarm4j.store.internal.LogEntry;
 import java.util.function.UnaryOperator;
 
 /** Logs that deliberately drop or alter the entries that they deliver. */

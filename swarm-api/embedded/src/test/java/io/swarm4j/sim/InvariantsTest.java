@@ -2,7 +2,6 @@ package io.swarm4j.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.model.ChangePolicy;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.Node.Availability;

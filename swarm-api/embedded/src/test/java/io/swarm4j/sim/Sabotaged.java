@@ -1,8 +1,8 @@
 package io.swarm4j.sim;
 
 import io.swarm4j.model.StoreObject;
-import io.swarm4j.orchestrator.Control;
-import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.orchestrator.internal.Control;
+import io.swarm4j.orchestrator.internal.Reconciler;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import java.lang.reflect.InvocationTargetException;

@@ -2,10 +2,9 @@ package io.swarm4j.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.orchestrator.internal.ServiceWrites;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

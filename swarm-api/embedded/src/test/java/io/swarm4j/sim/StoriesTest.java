@@ -2,7 +2,6 @@ package io.swarm4j.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.internal.ScenarioEngine;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.testing.Feature;
 import io.swarm4j.testing.Repetitions;

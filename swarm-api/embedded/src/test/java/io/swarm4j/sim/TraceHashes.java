@@ -1,6 +1,5 @@
 package io.swarm4j.sim;
 
-import io.swarm4j.internal.ScenarioEngine;
 import io.swarm4j.testing.Repetitions;
 import java.util.ArrayList;
 import java.util.List;

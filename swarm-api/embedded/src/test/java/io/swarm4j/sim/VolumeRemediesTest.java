@@ -6,7 +6,7 @@ import io.swarm4j.Diagnosis;
 import io.swarm4j.LoggedWarnings;
 import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.compose.ComposeOptions;
-import io.swarm4j.internal.assembly.MissingDataLog;
+import io.swarm4j.internal.leader.MissingDataLog;
 import io.swarm4j.model.Dependency;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;

@@ -3,7 +3,7 @@
  * and other Docker clients can manage the swarm.
  *
  * <p>Start with {@link io.swarm4j.engine.EngineApi}. {@link io.swarm4j.engine.ClientCertificates}
- * issues certificates to its clients, and {@link io.swarm4j.engine.MonitorApi} serves a read-only
+ * issues certificates to its clients, and {@link io.swarm4j.engine.internal.monitor.MonitorApi} serves a read-only
  * port for monitoring.
  */
 @NullMarked

@@ -12,14 +12,14 @@ import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /** A small swarm without networking, whose manager serves the Engine API on a loopback port. */
-final class ApiFixture implements AutoCloseable {
+public final class ApiFixture implements AutoCloseable {
   static final ObjectMapper MAPPER = new ObjectMapper();
 
-  final Swarm swarm;
+  public final Swarm swarm;
   final EngineApi api;
   private final Requests requests;
 
-  ApiFixture() {
+  public ApiFixture() {
     this("m1", builder -> builder);
   }
 

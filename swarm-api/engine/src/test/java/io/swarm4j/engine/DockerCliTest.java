@@ -18,11 +18,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that each installed docker CLI works with a swarm as it does with Docker. */
 @Tag("integration")
-class DockerCliTest {
+public class DockerCliTest {
   @TempDir private Path folder;
   private ApiFixture fixture;
 
-  static List<Path> clis() {
+  public static List<Path> clis() {
     List<Path> all = DockerCli.installed();
     return all.isEmpty() ? List.of(Path.of("docker")) : Repetitions.of(all.subList(0, 1), all);
   }

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /** A plain HTTP client for an Engine API endpoint on TCP. */
-final class Requests {
+public final class Requests {
   private final String base;
   private final HttpClient client =
       HttpClient.newBuilder()
@@ -20,22 +20,22 @@ final class Requests {
           .build();
 
   /** Creates a client for an address in the format of {@code DOCKER_HOST}. */
-  Requests(String host) {
+  public Requests(String host) {
     base = host.replaceFirst("^tcp:", "http:");
   }
 
   /** A response, with its status and its parsed JSON body. */
-  record Answer(int status, JsonNode json, HttpResponse<byte[]> raw) {
+  public record Answer(int status, JsonNode json, HttpResponse<byte[]> raw) {
     String message() {
       return json.path("message").asText();
     }
   }
 
-  Answer get(String path) {
+  public Answer get(String path) {
     return send("GET", path, "");
   }
 
-  Answer post(String path, String json) {
+  public Answer post(String path, String json) {
     return send("POST", path, json);
   }
 
@@ -43,7 +43,7 @@ final class Requests {
     return send("POST", path, body, "Content-Type", "application/json");
   }
 
-  Answer send(String method, String path, String json, String... headers) {
+  public Answer send(String method, String path, String json, String... headers) {
     return send(method, path, json.getBytes(StandardCharsets.UTF_8), headers);
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarm4j.engine.internal.TaskContainers;
-import io.swarm4j.engine.json.Json;
+import io.swarm4j.engine.internal.json.Json;
 import io.swarm4j.model.ServiceSpec;
 import java.io.BufferedReader;
 import java.io.IOException;

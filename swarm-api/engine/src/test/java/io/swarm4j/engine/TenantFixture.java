@@ -19,9 +19,9 @@ import java.util.function.UnaryOperator;
  * A small swarm with the scopes {@code acme} and {@code bolt}, and an Engine API that authenticates
  * callers by token.
  */
-final class TenantFixture implements AutoCloseable {
+public final class TenantFixture implements AutoCloseable {
   static final Duration LIMIT = Duration.ofSeconds(60);
-  static final InetSocketAddress ANY_PORT =
+  public static final InetSocketAddress ANY_PORT =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
   final Swarm swarm;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.swarm4j.engine.internal.http.TlsContexts;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.node.internal.pki.TestRoot;
 import java.io.IOException;
@@ -36,10 +37,10 @@ class TlsOptionsTest {
     TestRoot own = TestRoot.of(algorithm, bits);
     String pem = own.certificate();
 
-    assertThat(options(pem, own.pkcs8(), pem).context().isServer()).isTrue();
+    assertThat(TlsContexts.of(options(pem, own.pkcs8(), pem)).isServer()).isTrue();
     for (TestRoot other : new TestRoot[] {TestRoot.of(algorithm, bits), TestRoot.of("EC", 384)}) {
       TlsOptions mixed = options(pem, other.pkcs8(), pem);
-      assertThatThrownBy(mixed::context)
+      assertThatThrownBy(() -> TlsContexts.of(mixed))
           .isInstanceOf(SwarmException.class)
           .hasMessageContainingAll("server.key is not the private key", "server.pem");
     }
@@ -51,11 +52,11 @@ class TlsOptionsTest {
     String pem = own.certificate();
     String key = own.traditional();
 
-    assertThatThrownBy(options(key, pem, pem)::context)
+    assertThatThrownBy(() -> TlsContexts.of(options(key, pem, pem)))
         .hasMessageContainingAll("server.pem", "contains no PEM certificate");
-    assertThatThrownBy(options(pem, pem, pem)::context)
+    assertThatThrownBy(() -> TlsContexts.of(options(pem, pem, pem)))
         .hasMessageContainingAll("server.key", "contains no private key");
-    assertThatThrownBy(options(pem, key, key)::context)
+    assertThatThrownBy(() -> TlsContexts.of(options(pem, key, key)))
         .hasMessageContainingAll("ca.pem", "contains no PEM certificate");
   }
 
@@ -67,7 +68,8 @@ class TlsOptionsTest {
     logged.start();
     log.addAppender(logged);
     try {
-      assertThat(options(old.certificate(), old.pkcs8(), old.certificate()).context()).isNotNull();
+      assertThat(TlsContexts.of(options(old.certificate(), old.pkcs8(), old.certificate())))
+          .isNotNull();
     } finally {
       log.detachAppender(logged);
     }

@@ -2,13 +2,13 @@ package io.swarm4j.junit;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.jvm.JvmTask;
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.ResourceRequirements;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskSpec;
+import io.swarm4j.os.internal.Closeables;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;

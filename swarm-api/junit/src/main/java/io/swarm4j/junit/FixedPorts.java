@@ -1,7 +1,7 @@
 package io.swarm4j.junit;
 
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.PortSpec;
+import io.swarm4j.os.internal.Closeables;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

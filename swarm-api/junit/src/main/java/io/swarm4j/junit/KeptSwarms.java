@@ -1,6 +1,6 @@
 package io.swarm4j.junit;
 
-import io.swarm4j.internal.Closeables;
+import io.swarm4j.os.internal.Closeables;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;

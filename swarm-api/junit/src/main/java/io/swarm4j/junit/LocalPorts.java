@@ -1,11 +1,11 @@
 package io.swarm4j.junit;
 
 import io.swarm4j.compose.Stack;
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.os.internal.Closeables;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

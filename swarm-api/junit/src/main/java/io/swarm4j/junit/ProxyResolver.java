@@ -1,6 +1,6 @@
 package io.swarm4j.junit;
 
-import io.swarm4j.internal.NameTokens;
+import io.swarm4j.internal.runtime.NameTokens;
 import io.swarm4j.model.Ip;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,11 +1,11 @@
 package io.swarm4j.junit;
 
 import io.swarm4j.Faults;
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.junit.FaultScopes.Kind;
 import io.swarm4j.junit.FaultScopes.Turn;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.time.AdjustableTime;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Modifier;

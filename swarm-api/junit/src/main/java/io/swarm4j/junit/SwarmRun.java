@@ -1,6 +1,6 @@
 package io.swarm4j.junit;
 
-import io.swarm4j.internal.Closeables;
+import io.swarm4j.os.internal.Closeables;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

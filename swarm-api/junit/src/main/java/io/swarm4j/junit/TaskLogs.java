@@ -2,11 +2,11 @@ package io.swarm4j.junit;
 
 import io.swarm4j.Services;
 import io.swarm4j.Swarm;
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.store.View;
 import io.swarm4j.stream.LogEntry;
 import io.swarm4j.stream.LogGap;

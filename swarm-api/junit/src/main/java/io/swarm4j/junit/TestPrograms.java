@@ -2,7 +2,7 @@ package io.swarm4j.junit;
 
 import io.swarm4j.Program;
 import io.swarm4j.compose.ComposeFile;
-import io.swarm4j.internal.ProgramImages;
+import io.swarm4j.internal.runtime.ProgramImages;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

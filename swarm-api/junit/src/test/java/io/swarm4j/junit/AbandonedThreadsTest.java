@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Timeout.ThreadMode.SEPARATE_THREAD;
 
 import io.swarm4j.Faults;
 import io.swarm4j.Swarm;
-import io.swarm4j.internal.TrackedFaults;
+import io.swarm4j.internal.runtime.TrackedFaults;
 import io.swarm4j.model.ConflictException;
 import java.time.Duration;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Faults;
 import io.swarm4j.Swarm;
-import io.swarm4j.internal.TrackedFaults;
+import io.swarm4j.internal.runtime.TrackedFaults;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;

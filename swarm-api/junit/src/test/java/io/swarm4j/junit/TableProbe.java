@@ -3,7 +3,7 @@ package io.swarm4j.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Swarm;
-import io.swarm4j.internal.TrackedFaults;
+import io.swarm4j.internal.runtime.TrackedFaults;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tags;
 import io.swarm4j.JobQueue;
 import io.swarm4j.Swarm;
-import io.swarm4j.internal.api.WorkerReadings;
+import io.swarm4j.internal.jobs.WorkerReadings;
 import io.swarm4j.model.Service;
 import io.swarm4j.store.View;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.swarm4j.micrometer;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tags;
 import io.swarm4j.Swarm;
-import io.swarm4j.internal.api.WorkerReadings;
+import io.swarm4j.internal.jobs.WorkerReadings;
 import io.swarm4j.micrometer.TaskCounts.Phase;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;

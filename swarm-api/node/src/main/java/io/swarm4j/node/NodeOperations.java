@@ -1,7 +1,6 @@
 package io.swarm4j.node;
 
-import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.Host;
+import io.swarm4j.internal.host.Host;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
@@ -25,9 +24,10 @@ import io.swarm4j.node.internal.membership.ManagerGroup;
 import io.swarm4j.node.internal.membership.ManagerLoss;
 import io.swarm4j.node.internal.pki.OwnCredentials;
 import io.swarm4j.node.internal.pki.TlsTrial;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.security.JoinToken;
 import io.swarm4j.security.NodeIdentity;
-import io.swarm4j.store.seal.UnlockKey;
+import io.swarm4j.store.internal.seal.UnlockKey;
 import io.swarm4j.time.internal.Failures;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.swarm4j.node;
 
-import io.swarm4j.internal.Host;
-import io.swarm4j.internal.api.ClusterApi;
+import io.swarm4j.internal.host.Host;
+import io.swarm4j.internal.nodes.ClusterApi;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.Authority.JoinSecret;
 import io.swarm4j.model.Check;
@@ -13,9 +13,9 @@ import io.swarm4j.model.Payload;
 import io.swarm4j.node.internal.membership.JoinService;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.RootChange;
-import io.swarm4j.security.Certificates;
 import io.swarm4j.security.JoinToken;
-import io.swarm4j.store.seal.UnlockKey;
+import io.swarm4j.security.internal.Certificates;
+import io.swarm4j.store.internal.seal.UnlockKey;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Time;
 import java.time.Instant;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.node.internal.config.NodeDirectory;
-import io.swarm4j.store.internal.LocalFiles;
+import io.swarm4j.os.internal.LocalFiles;
 import io.swarm4j.testing.Repetitions;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -11,7 +11,7 @@ import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.store.Actor;
+import io.swarm4j.store.internal.Actor;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

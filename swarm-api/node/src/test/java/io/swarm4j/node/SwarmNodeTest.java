@@ -30,7 +30,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.security.NodeIdentity;
-import io.swarm4j.store.seal.KeyVault;
+import io.swarm4j.store.internal.seal.KeyVault;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.testing.Feature;
 import java.io.PrintStream;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.os.internal.LocalFiles;
 import io.swarm4j.store.View;
-import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.testing.PortRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,13 +1,13 @@
 package io.swarm4j.node;
 
 import io.swarm4j.agent.jvm.JvmImages;
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.os.internal.Closeables;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,8 +2,8 @@ package io.swarm4j.node;
 
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
-import io.swarm4j.store.seal.KeyVault;
-import io.swarm4j.store.seal.UnlockKey;
+import io.swarm4j.store.internal.seal.KeyVault;
+import io.swarm4j.store.internal.seal.UnlockKey;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

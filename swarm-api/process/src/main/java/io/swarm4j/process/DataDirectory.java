@@ -1,18 +1,18 @@
 package io.swarm4j.process;
 
 import io.swarm4j.agent.Volumes;
-import io.swarm4j.internal.Folders;
-import io.swarm4j.internal.OwnedFolders;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.Sha256;
+import io.swarm4j.os.internal.FileErrors;
+import io.swarm4j.os.internal.Folders;
+import io.swarm4j.os.internal.LocalFiles;
+import io.swarm4j.os.internal.OwnedFolders;
 import io.swarm4j.process.ProcFs.MarkedProcess;
-import io.swarm4j.store.file.DirectoryLock;
-import io.swarm4j.store.file.StorageException;
-import io.swarm4j.store.internal.LocalFiles;
-import io.swarm4j.store.seal.FileErrors;
+import io.swarm4j.store.internal.file.DirectoryLock;
+import io.swarm4j.store.internal.file.StorageException;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import io.swarm4j.archive.internal.Archive;
 import io.swarm4j.archive.internal.FolderArchives;
 import io.swarm4j.archive.internal.FolderWriter;
 import io.swarm4j.model.ScopeId;
-import io.swarm4j.store.internal.LocalFiles;
+import io.swarm4j.os.internal.LocalFiles;
 import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
 import java.io.InputStream;

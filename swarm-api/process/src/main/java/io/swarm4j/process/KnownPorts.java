@@ -1,8 +1,8 @@
 package io.swarm4j.process;
 
 import io.swarm4j.agent.PortMap;
-import io.swarm4j.agent.TaskAddresses;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.internal.TaskAddresses;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.internal.ComposeProject;

@@ -1,6 +1,6 @@
 package io.swarm4j.process;
 
-import io.swarm4j.agent.internal.MarkedProcesses;
+import io.swarm4j.os.internal.MarkedProcesses;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

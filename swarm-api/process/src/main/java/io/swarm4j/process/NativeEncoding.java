@@ -3,8 +3,8 @@ package io.swarm4j.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.agent.TaskFailure;
-import io.swarm4j.agent.internal.OperatingSystems;
 import io.swarm4j.model.Reason;
+import io.swarm4j.os.internal.OperatingSystems;
 import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;

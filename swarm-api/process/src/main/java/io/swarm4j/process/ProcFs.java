@@ -1,7 +1,7 @@
 package io.swarm4j.process;
 
-import io.swarm4j.agent.internal.MarkedProcesses;
-import io.swarm4j.agent.internal.ProcessStat;
+import io.swarm4j.os.internal.MarkedProcesses;
+import io.swarm4j.os.internal.ProcessStat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;

@@ -1,6 +1,6 @@
 package io.swarm4j.process;
 
-import io.swarm4j.agent.ImageNames;
+import io.swarm4j.agent.internal.ImageNames;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;

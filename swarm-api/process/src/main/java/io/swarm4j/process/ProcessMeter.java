@@ -1,7 +1,7 @@
 package io.swarm4j.process;
 
-import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.Container.Usage;
+import io.swarm4j.agent.internal.BlockingWork;
 import io.swarm4j.process.ProcFs.Accounted;
 import io.swarm4j.time.internal.SharedCall;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.swarm4j.process;
 
-import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.Container.ProbeResult;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
-import io.swarm4j.agent.ProbeOutput;
+import io.swarm4j.agent.internal.BlockingWork;
+import io.swarm4j.agent.internal.ProbeOutput;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;

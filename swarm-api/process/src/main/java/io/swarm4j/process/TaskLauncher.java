@@ -1,15 +1,15 @@
 package io.swarm4j.process;
 
 import io.swarm4j.agent.ExecSpec;
-import io.swarm4j.agent.TaskAddresses;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
-import io.swarm4j.internal.Folders;
+import io.swarm4j.agent.internal.TaskAddresses;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.os.internal.Folders;
 import io.swarm4j.process.ProcFs.MarkedProcess;
 import io.swarm4j.process.internal.TaskExtension;
 import io.swarm4j.time.internal.Subprocess;

@@ -1,6 +1,6 @@
 package io.swarm4j.process;
 
-import io.swarm4j.store.internal.LocalFiles;
+import io.swarm4j.os.internal.LocalFiles;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringWriter;

@@ -1,7 +1,7 @@
 package io.swarm4j.process;
 
-import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.TerminalSize;
+import io.swarm4j.agent.internal.BlockingWork;
 import io.swarm4j.time.Loop;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.swarm4j.process;
 
-import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.Volumes;
+import io.swarm4j.agent.internal.BlockingWork;
 import io.swarm4j.agent.internal.VolumeStorage;
-import io.swarm4j.store.internal.LocalFiles;
+import io.swarm4j.os.internal.LocalFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

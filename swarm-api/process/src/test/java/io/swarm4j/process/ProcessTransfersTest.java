@@ -14,7 +14,7 @@ import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.store.Actor;
+import io.swarm4j.store.internal.Actor;
 import io.swarm4j.stream.AccessPolicy.Access;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

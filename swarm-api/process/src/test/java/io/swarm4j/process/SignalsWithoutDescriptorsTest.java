@@ -2,7 +2,7 @@ package io.swarm4j.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.agent.internal.MarkedProcesses;
+import io.swarm4j.os.internal.MarkedProcesses;
 import io.swarm4j.process.ProcFs.MarkedProcess;
 import io.swarm4j.testing.DescriptorShortage;
 import io.swarm4j.time.RealTime;

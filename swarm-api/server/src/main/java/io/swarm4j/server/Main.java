@@ -1,7 +1,23 @@
 package io.swarm4j.server;
 
 import io.swarm4j.agent.jvm.JvmImages;
-import io.swarm4j.internal.Heap;
+import io.swarm4j.os.internal.Heap;
+import io.swarm4j.server.internal.BackupCommand;
+import io.swarm4j.server.internal.CertificateCommand;
+import io.swarm4j.server.internal.CleanUpCommand;
+import io.swarm4j.server.internal.CommandLineRunner;
+import io.swarm4j.server.internal.DoctorCommand;
+import io.swarm4j.server.internal.ExplainCommand;
+import io.swarm4j.server.internal.FinishUpgradeCommand;
+import io.swarm4j.server.internal.LogOutput;
+import io.swarm4j.server.internal.NodeCommand;
+import io.swarm4j.server.internal.QuotaCommand;
+import io.swarm4j.server.internal.ReleaseCommand;
+import io.swarm4j.server.internal.RestartCommand;
+import io.swarm4j.server.internal.ScopeCommand;
+import io.swarm4j.server.internal.UpCommand;
+import io.swarm4j.server.internal.Version;
+import io.swarm4j.server.internal.VolumeCommand;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

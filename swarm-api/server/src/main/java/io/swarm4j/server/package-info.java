@@ -1,7 +1,6 @@
 /**
- * The {@code swarm4j} command-line program, which runs a node on a server and provides the commands
- * to operate it. Start with {@link io.swarm4j.server.Main} and {@link
- * io.swarm4j.server.NodeCommand}.
+ * The entry point of the {@code swarm4j} command-line program, which runs a node on a server and
+ * provides the commands to operate it.
  */
 @NullMarked
 package io.swarm4j.server;

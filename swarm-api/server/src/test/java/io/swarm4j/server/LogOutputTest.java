@@ -3,6 +3,8 @@ package io.swarm4j.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.server.internal.CommandLineRunner;
+import io.swarm4j.server.internal.LogOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;

@@ -24,6 +24,8 @@ import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
+import io.swarm4j.server.internal.CommandLineRunner;
+import io.swarm4j.server.internal.NodeSocket;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

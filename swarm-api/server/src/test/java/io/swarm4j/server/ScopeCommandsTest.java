@@ -6,6 +6,7 @@ import io.swarm4j.Swarm;
 import io.swarm4j.engine.ClientCertificates;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.server.internal.CommandLineRunner;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

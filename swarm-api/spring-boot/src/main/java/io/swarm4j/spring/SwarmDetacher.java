@@ -1,7 +1,7 @@
 package io.swarm4j.spring;
 
 import io.swarm4j.Swarm;
-import io.swarm4j.internal.SwarmInternals;
+import io.swarm4j.internal.host.SwarmInternals;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import io.swarm4j.Call;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.Node;
 import io.swarm4j.node.TestCluster;
-import io.swarm4j.store.internal.RequestTable;
+import io.swarm4j.store.internal.queue.RequestTable;
 import io.swarm4j.testing.TestJvm;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.swarm4j.agent.internal;
 
+import io.swarm4j.os.internal.MarkedProcesses;
 import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -2,6 +2,7 @@ package io.swarm4j.agent.internal;
 
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.Reason;
+import io.swarm4j.os.internal.MarkedProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

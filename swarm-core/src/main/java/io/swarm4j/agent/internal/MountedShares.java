@@ -4,6 +4,7 @@ import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.os.internal.MarkedProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

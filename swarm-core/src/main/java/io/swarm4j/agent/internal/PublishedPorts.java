@@ -1,8 +1,8 @@
 package io.swarm4j.agent.internal;
 
-import io.swarm4j.agent.protocol.FromTask.Cause;
-import io.swarm4j.agent.protocol.FromTask.Outcome;
-import io.swarm4j.agent.protocol.TaskRequest;
+import io.swarm4j.agent.internal.protocol.FromTask.Cause;
+import io.swarm4j.agent.internal.protocol.FromTask.Outcome;
+import io.swarm4j.agent.internal.protocol.TaskRequest;
 import java.util.concurrent.CompletionStage;
 
 /** Tells an agent whether its node's data plane has opened the published ports of a service. */

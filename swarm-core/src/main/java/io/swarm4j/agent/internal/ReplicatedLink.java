@@ -1,6 +1,6 @@
 package io.swarm4j.agent.internal;
 
-import io.swarm4j.agent.protocol.Managers;
+import io.swarm4j.agent.internal.protocol.Managers;
 
 /**
  * A connection to a leader that another manager may replace without the agent being notified. The

@@ -1,7 +1,7 @@
 package io.swarm4j.agent.internal;
 
-import io.swarm4j.agent.protocol.Managers;
-import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.agent.internal.protocol.Managers;
+import io.swarm4j.agent.internal.protocol.ToNode;
 import java.util.function.Consumer;
 
 /**

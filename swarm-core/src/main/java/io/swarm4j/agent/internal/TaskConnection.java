@@ -1,8 +1,8 @@
 package io.swarm4j.agent.internal;
 
-import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
+import io.swarm4j.os.internal.ListeningSockets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

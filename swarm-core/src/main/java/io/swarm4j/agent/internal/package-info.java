@@ -1,10 +1,8 @@
 /**
- * Helpers for leases, usage, sockets and fault relays that the agent, the runtimes and embedded
- * nodes share. This package is not public API.
+ * The agent, which runs the tasks of a node, and the parts that Swarm4J's own runtimes share. Start
+ * with {@link Agent}, and then read {@link TaskRun}.
  *
- * <p>The classes are largely independent of each other. Start with {@link
- * io.swarm4j.agent.internal.TaskLease} for leases, or {@link io.swarm4j.agent.internal.Sample} for
- * usage.
+ * <p>This package is not part of the public API.
  */
 @NullMarked
 package io.swarm4j.agent.internal;

@@ -1,7 +1,7 @@
 package io.swarm4j.agent.jvm;
 
 import io.swarm4j.agent.HealthCallback;
-import io.swarm4j.agent.ImageNames;
+import io.swarm4j.agent.internal.ImageNames;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;

@@ -1,14 +1,14 @@
 package io.swarm4j.agent.jvm;
 
-import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.HealthCallback;
-import io.swarm4j.agent.HostFacts;
-import io.swarm4j.agent.MemoryLogStorage;
-import io.swarm4j.agent.OpenContainers;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskLog;
+import io.swarm4j.agent.internal.BlockingWork;
+import io.swarm4j.agent.internal.HostFacts;
+import io.swarm4j.agent.internal.MemoryLogStorage;
+import io.swarm4j.agent.internal.OpenContainers;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;

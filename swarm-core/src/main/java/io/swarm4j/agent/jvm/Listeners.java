@@ -1,9 +1,9 @@
 package io.swarm4j.agent.jvm;
 
 import io.swarm4j.agent.PortMap;
-import io.swarm4j.agent.TaskAddresses;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.internal.SilentPort;
+import io.swarm4j.agent.internal.TaskAddresses;
 import io.swarm4j.model.Ip;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.swarm4j.agent.jvm;
 
-import io.swarm4j.agent.InputPipe;
-import io.swarm4j.agent.protocol.ToTask;
+import io.swarm4j.agent.internal.InputPipe;
+import io.swarm4j.agent.internal.protocol.ToTask;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;

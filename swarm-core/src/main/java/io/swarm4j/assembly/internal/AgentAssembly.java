@@ -1,10 +1,10 @@
 package io.swarm4j.assembly.internal;
 
-import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.internal.Agent;
 import io.swarm4j.agent.internal.RuntimeWithRecords;
-import io.swarm4j.agent.protocol.Managers;
+import io.swarm4j.agent.internal.protocol.Managers;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.ManagerStatus;

@@ -1,6 +1,6 @@
 package io.swarm4j.assembly.internal;
 
-import io.swarm4j.store.Store;
+import io.swarm4j.store.internal.Store;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 

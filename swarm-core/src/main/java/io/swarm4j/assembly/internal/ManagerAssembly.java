@@ -1,16 +1,16 @@
 package io.swarm4j.assembly.internal;
 
-import io.swarm4j.agent.protocol.ToNode;
-import io.swarm4j.dispatcher.EndpointGate;
-import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.agent.internal.protocol.ToNode;
+import io.swarm4j.dispatcher.internal.EndpointGate;
+import io.swarm4j.dispatcher.internal.Manager;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.SwarmException;
-import io.swarm4j.orchestrator.Reconciler;
-import io.swarm4j.store.HistoryPacker;
-import io.swarm4j.store.Log;
+import io.swarm4j.orchestrator.internal.Reconciler;
 import io.swarm4j.store.State;
-import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.HistoryPacker;
+import io.swarm4j.store.internal.Log;
+import io.swarm4j.store.internal.Store;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;

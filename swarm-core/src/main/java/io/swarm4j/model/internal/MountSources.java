@@ -7,7 +7,6 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
-import io.swarm4j.model.Template;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.swarm4j.model.internal;
 
-import io.swarm4j.model.Amounts;
 import io.swarm4j.model.ResourceRequirements;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.ScopeQuota.Resource;

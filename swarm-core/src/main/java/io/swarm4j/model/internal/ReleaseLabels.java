@@ -1,7 +1,6 @@
 package io.swarm4j.model.internal;
 
 import io.swarm4j.model.InvalidSpecException;
-import io.swarm4j.model.LabelReader;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.UpdatePolicyBuilder;

@@ -1,6 +1,5 @@
 package io.swarm4j.model.internal;
 
-import io.swarm4j.model.ContainerHostName;
 import io.swarm4j.model.TaskId;
 
 /**

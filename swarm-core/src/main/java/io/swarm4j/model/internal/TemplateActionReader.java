@@ -1,7 +1,6 @@
 package io.swarm4j.model.internal;
 
 import io.swarm4j.model.Fault;
-import io.swarm4j.model.Template;
 import io.swarm4j.model.internal.TemplateTree.Action;
 import io.swarm4j.model.internal.TemplateTree.Application;
 import io.swarm4j.model.internal.TemplateTree.Group;

@@ -2,7 +2,6 @@ package io.swarm4j.model.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.swarm4j.model.Template;
 import io.swarm4j.model.internal.TemplateTree.Group;
 import io.swarm4j.model.internal.TemplateTree.Mistake;
 import java.net.URLEncoder;

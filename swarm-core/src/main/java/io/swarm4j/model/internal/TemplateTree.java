@@ -1,7 +1,6 @@
 package io.swarm4j.model.internal;
 
 import io.swarm4j.model.Fault;
-import io.swarm4j.model.Template;
 import java.util.List;
 
 /** The node types of the syntax tree of a parsed {@link Template}. */

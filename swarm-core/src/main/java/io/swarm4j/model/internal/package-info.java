@@ -1,9 +1,9 @@
 /**
- * Contains the implementation behind the model types: redaction of sensitive values, parsing of
- * templates, node timeouts and internal labels. This package is not part of the public API.
+ * Contains the implementation behind the model types: the rules for names and labels, redaction of
+ * sensitive values, templates and node timeouts. Start with {@link Disclosure} for redaction, and
+ * with {@link NodeTiming} for timeouts.
  *
- * <p>Start with {@link io.swarm4j.model.internal.Disclosure} for redaction, and with {@link
- * io.swarm4j.model.internal.NodeTiming} for timeouts.
+ * <p>This package is not part of the public API.
  */
 @NullMarked
 package io.swarm4j.model.internal;

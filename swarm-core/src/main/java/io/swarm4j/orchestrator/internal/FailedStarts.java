@@ -6,7 +6,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.internal.TaskEnds;
-import io.swarm4j.orchestrator.OutdatedTasks;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.time.Instant;

@@ -7,8 +7,6 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.AdvertisedAddress;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.FormerTexts;
-import io.swarm4j.orchestrator.Control;
-import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;

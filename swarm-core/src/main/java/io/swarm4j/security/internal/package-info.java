@@ -1,6 +1,8 @@
 /**
- * Parses private keys in the formats that common tools write. This package is not part of the
- * public API, and contains only {@link io.swarm4j.security.internal.PrivateKeys}.
+ * Reads certificates and private keys, and holds the credentials and trusted roots of a node. Start
+ * with {@link NodeCredentials}.
+ *
+ * <p>This package is not part of the public API.
  */
 @NullMarked
 package io.swarm4j.security.internal;

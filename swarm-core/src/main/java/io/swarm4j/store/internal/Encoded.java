@@ -1,7 +1,7 @@
 package io.swarm4j.store.internal;
 
 import io.swarm4j.model.Payload;
-import io.swarm4j.store.codec.RecordCodec;
+import io.swarm4j.store.internal.codec.RecordCodec;
 
 /** Converts internal records to and from the payloads in which public types carry them. */
 public final class Encoded {

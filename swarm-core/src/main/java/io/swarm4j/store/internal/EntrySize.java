@@ -8,7 +8,7 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.store.Change;
-import io.swarm4j.store.codec.RecordCodec;
+import io.swarm4j.store.internal.codec.RecordCodec;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;

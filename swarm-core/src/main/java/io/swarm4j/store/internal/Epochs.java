@@ -9,7 +9,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.FormerLeases;
 import io.swarm4j.security.JoinToken;
-import io.swarm4j.store.StoredHistory;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.Times;

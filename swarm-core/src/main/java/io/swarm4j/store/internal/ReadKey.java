@@ -6,7 +6,6 @@ import io.swarm4j.model.RecordId;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.State;
-import io.swarm4j.store.StoreTransaction;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;

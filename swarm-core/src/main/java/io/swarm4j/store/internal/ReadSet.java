@@ -7,6 +7,7 @@ import io.swarm4j.model.Volume;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.queue.RequestTable;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +78,7 @@ public final class ReadSet {
     access = toStore;
   }
 
-  static Access access() {
+  public static Access access() {
     return Objects.requireNonNull(access, "no state exists yet");
   }
 

@@ -15,7 +15,6 @@ import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.Printable;
 import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.store.State;
-import io.swarm4j.store.VersionedNames;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;

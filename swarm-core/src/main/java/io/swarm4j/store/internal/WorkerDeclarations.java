@@ -6,7 +6,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.internal.Sha256;
 import io.swarm4j.model.internal.WorkerLabels;
-import io.swarm4j.store.codec.RecordCodec;
+import io.swarm4j.store.internal.codec.RecordCodec;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;

@@ -1,7 +1,8 @@
 /**
- * Helpers for the stored state that several modules share, such as size limits, revision epochs and
- * redaction of task errors. Start with {@link io.swarm4j.store.internal.StoredKind}. This package
- * is not part of the public API.
+ * The store that holds the swarm's state, with its tables, its transactions and the log that orders
+ * them. Start with {@link Store}.
+ *
+ * <p>This package is not part of the public API.
  */
 @NullMarked
 package io.swarm4j.store.internal;

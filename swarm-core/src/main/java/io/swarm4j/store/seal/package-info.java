@@ -1,9 +1,6 @@
 /**
- * Encryption at rest, including the data keys and the keys that protect them. Start with {@link
- * io.swarm4j.store.seal.Seal} and {@link io.swarm4j.store.seal.KeyVault}.
- *
- * <p>Applications do not need this package, because managers encrypt their data directories
- * automatically.
+ * Contains {@link io.swarm4j.store.seal.LockedException}, which a manager throws while its data is
+ * locked.
  */
 @NullMarked
 package io.swarm4j.store.seal;

@@ -5,8 +5,8 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
-import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.Confinement;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

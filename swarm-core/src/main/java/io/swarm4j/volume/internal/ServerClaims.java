@@ -5,7 +5,7 @@ import io.swarm4j.agent.internal.DataUse;
 import io.swarm4j.agent.internal.EngineVolumeNames;
 import io.swarm4j.agent.internal.VolumeNeeds;
 import io.swarm4j.agent.internal.VolumeSharing;
-import io.swarm4j.agent.protocol.ToManager;
+import io.swarm4j.agent.internal.protocol.ToManager;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;

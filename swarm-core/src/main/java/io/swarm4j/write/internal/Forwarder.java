@@ -1,22 +1,22 @@
 package io.swarm4j.write.internal;
 
-import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.dispatcher.internal.Manager;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.orchestrator.internal.Migrations;
-import io.swarm4j.store.Authored;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
-import io.swarm4j.store.LogEntry;
-import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Authored;
 import io.swarm4j.store.internal.EntrySize;
+import io.swarm4j.store.internal.LogEntry;
 import io.swarm4j.store.internal.Provisional;
 import io.swarm4j.store.internal.ReadSet;
+import io.swarm4j.store.internal.StoreTransaction;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.MonotonicTime;

@@ -2,7 +2,7 @@ package io.swarm4j.write.internal;
 
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.StoreObject;
-import io.swarm4j.store.LogEntry;
+import io.swarm4j.store.internal.LogEntry;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.swarm4j.write.internal;
 
-import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.dispatcher.internal.Manager;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.MonotonicTime;

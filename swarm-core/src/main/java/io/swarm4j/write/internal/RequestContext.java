@@ -1,9 +1,9 @@
 package io.swarm4j.write.internal;
 
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.orchestrator.ControlLoop;
-import io.swarm4j.store.Actor;
+import io.swarm4j.orchestrator.internal.ControlLoop;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.Actor;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;

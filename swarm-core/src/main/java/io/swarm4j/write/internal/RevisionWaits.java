@@ -3,7 +3,7 @@ package io.swarm4j.write.internal;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
-import io.swarm4j.store.Store;
+import io.swarm4j.store.internal.Store;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import java.time.Duration;

@@ -2,10 +2,10 @@ package io.swarm4j.write.internal;
 
 import io.swarm4j.model.Id;
 import io.swarm4j.store.Change;
-import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.ReadKey;
 import io.swarm4j.store.internal.ReadSet;
+import io.swarm4j.store.internal.StoreTransaction;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;

@@ -3,6 +3,7 @@ package io.swarm4j.agent.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.os.internal.MarkedProcesses;
 import io.swarm4j.testing.Surroundings;
 import io.swarm4j.testing.TestJvm;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.swarm4j.agent.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.os.internal.MarkedProcesses;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
 import io.swarm4j.time.internal.MonotonicTime;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.agent.LogSink.Stream;
-import io.swarm4j.agent.MemoryLogStorage;
 import io.swarm4j.agent.TaskLog;
+import io.swarm4j.agent.internal.MemoryLogStorage;
 import io.swarm4j.time.VirtualTime;
 import java.io.IOException;
 import java.util.List;

@@ -12,7 +12,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
-import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.View;
 import java.time.Duration;
 import java.time.Instant;

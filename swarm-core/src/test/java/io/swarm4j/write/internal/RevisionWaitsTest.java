@@ -2,10 +2,10 @@ package io.swarm4j.write.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.store.Log;
-import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.State;
-import io.swarm4j.store.Store;
+import io.swarm4j.store.internal.Log;
+import io.swarm4j.store.internal.LogEntry;
+import io.swarm4j.store.internal.Store;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;

@@ -5,7 +5,6 @@ import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
-import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.store.State;
 import java.util.List;
 import java.util.stream.Stream;

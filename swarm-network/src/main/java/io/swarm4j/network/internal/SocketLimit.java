@@ -1,7 +1,7 @@
 package io.swarm4j.network.internal;
 
-import io.swarm4j.store.internal.HeapShare;
-import io.swarm4j.store.internal.OpenFiles;
+import io.swarm4j.os.internal.HeapShare;
+import io.swarm4j.os.internal.OpenFiles;
 
 /**
  * Keeps the listening sockets of the user-space data plane from taking all file descriptors or the

@@ -1,10 +1,8 @@
 /**
- * Helpers that the packages of the network module share. They are not API and may change in any
- * version.
+ * The lookups and helpers that the packages of the network module share. Its subpackages allocate
+ * addresses and ports, resolve names, balance connections, and implement the two data planes.
  *
- * <p>{@link io.swarm4j.network.internal.BackendRelays} connects the balancer to fault injection,
- * and {@link io.swarm4j.network.internal.LoopThreads} creates the threads of the balancer and the
- * DNS server.
+ * <p>This package is not part of the public API.
  */
 @NullMarked
 package io.swarm4j.network.internal;

@@ -4,6 +4,7 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Subnet;
+import io.swarm4j.network.internal.ipam.Ranges;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

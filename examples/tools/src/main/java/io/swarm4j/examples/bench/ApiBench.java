@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.EngineApi;
-import io.swarm4j.engine.json.Digests;
+import io.swarm4j.engine.internal.json.Digests;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.sim.SimulatedRuntime;

@@ -1,12 +1,12 @@
 package io.swarm4j.examples.bench;
 
-import io.swarm4j.agent.Agent;
-import io.swarm4j.agent.AgentListener;
 import io.swarm4j.agent.NameResolver;
+import io.swarm4j.agent.internal.Agent;
+import io.swarm4j.agent.internal.AgentListener;
 import io.swarm4j.agent.internal.ReplicatedLink;
-import io.swarm4j.agent.protocol.Managers;
-import io.swarm4j.agent.protocol.ToManager;
-import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.agent.internal.protocol.Managers;
+import io.swarm4j.agent.internal.protocol.ToManager;
+import io.swarm4j.agent.internal.protocol.ToNode;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.NodeId;
@@ -28,7 +28,7 @@ import io.swarm4j.node.internal.rpc.RecordMarshaller;
 import io.swarm4j.node.internal.rpc.RemoteManagers;
 import io.swarm4j.raft.internal.ratis.TlsProvider;
 import io.swarm4j.security.JoinToken;
-import io.swarm4j.security.NodeCredentials;
+import io.swarm4j.security.internal.NodeCredentials;
 import io.swarm4j.sim.SimulatedRuntime;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.RealTime;

@@ -5,7 +5,7 @@ import io.swarm4j.Records;
 import io.swarm4j.Services;
 import io.swarm4j.Swarm;
 import io.swarm4j.compose.ComposeOptions;
-import io.swarm4j.engine.json.Digests;
+import io.swarm4j.engine.internal.json.Digests;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.NetworkSpec;

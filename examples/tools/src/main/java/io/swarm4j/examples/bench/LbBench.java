@@ -1,10 +1,10 @@
 package io.swarm4j.examples.bench;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.swarm4j.network.lb.Backend;
-import io.swarm4j.network.lb.Balancer;
-import io.swarm4j.network.lb.BalancerConfig;
-import io.swarm4j.network.lb.Frontend;
+import io.swarm4j.network.internal.lb.Backend;
+import io.swarm4j.network.internal.lb.Balancer;
+import io.swarm4j.network.internal.lb.BalancerConfig;
+import io.swarm4j.network.internal.lb.Frontend;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;

@@ -1,7 +1,7 @@
 package io.swarm4j.examples.bench;
 
 import io.swarm4j.examples.TestBed;
-import io.swarm4j.server.TemporaryFolder;
+import io.swarm4j.server.internal.TemporaryFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

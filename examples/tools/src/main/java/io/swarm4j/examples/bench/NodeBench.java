@@ -2,7 +2,7 @@ package io.swarm4j.examples.bench;
 
 import io.swarm4j.examples.ExamplesHome;
 import io.swarm4j.examples.TestBed;
-import io.swarm4j.server.TemporaryFolder;
+import io.swarm4j.server.internal.TemporaryFolder;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,7 +3,7 @@ package io.swarm4j.examples.bench;
 import io.swarm4j.Workers;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.store.View;
-import io.swarm4j.store.internal.RequestTable;
+import io.swarm4j.store.internal.queue.RequestTable;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

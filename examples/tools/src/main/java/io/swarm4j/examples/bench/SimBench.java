@@ -1,10 +1,10 @@
 package io.swarm4j.examples.bench;
 
 import io.swarm4j.SimulatedSwarm;
-import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.sim.InjectedFault;
 import io.swarm4j.sim.SimulatedCluster;
+import io.swarm4j.sim.SimulatedEngine;
 import io.swarm4j.sim.SimulationOptions;
 import io.swarm4j.sim.Users;
 import java.lang.management.ManagementFactory;

@@ -4,7 +4,7 @@ import io.swarm4j.examples.ExamplesHome;
 import io.swarm4j.examples.TestBed;
 import io.swarm4j.examples.compare.Comparison.Finding;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.server.TemporaryFolder;
+import io.swarm4j.server.internal.TemporaryFolder;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.swarm4j.examples.faults;
 
-import io.swarm4j.sim.internal.Operation.Result;
-import io.swarm4j.sim.internal.Workload;
+import io.swarm4j.sim.registers.Operation.Result;
+import io.swarm4j.sim.registers.Workload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

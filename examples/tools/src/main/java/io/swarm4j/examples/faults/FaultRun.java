@@ -1,7 +1,7 @@
 package io.swarm4j.examples.faults;
 
-import io.swarm4j.sim.internal.Operation;
-import io.swarm4j.sim.internal.Workload;
+import io.swarm4j.sim.registers.Operation;
+import io.swarm4j.sim.registers.Workload;
 import io.swarm4j.time.Chance;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,12 +1,12 @@
 package io.swarm4j.examples.faults;
 
 import io.swarm4j.examples.harness.CommandLoop;
-import io.swarm4j.internal.api.Registers;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Payload;
 import io.swarm4j.node.SwarmNode;
+import io.swarm4j.sim.registers.Registers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.swarm4j.examples.faults;
 
-import io.swarm4j.sim.internal.Operation;
-import io.swarm4j.sim.internal.Operation.Result;
-import io.swarm4j.sim.internal.RegisterClient;
+import io.swarm4j.sim.registers.Operation;
+import io.swarm4j.sim.registers.Operation.Result;
+import io.swarm4j.sim.registers.RegisterClient;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 

@@ -6,7 +6,7 @@ import io.swarm4j.examples.containers.ContainerFaultsCommand;
 import io.swarm4j.examples.faults.ClusterFaultsCommand;
 import io.swarm4j.examples.faults.FaultsCommand;
 import io.swarm4j.examples.soak.SoakCommand;
-import io.swarm4j.server.CommandLineRunner;
+import io.swarm4j.server.internal.CommandLineRunner;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 

@@ -8,7 +8,7 @@ import io.swarm4j.examples.harness.ChildJvm;
 import io.swarm4j.examples.harness.CommandLoop;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.node.SwarmNode;
-import io.swarm4j.raft.RaftLog;
+import io.swarm4j.raft.internal.RaftLog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

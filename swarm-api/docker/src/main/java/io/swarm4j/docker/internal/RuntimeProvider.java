@@ -7,7 +7,7 @@ import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineDiscovery;
 import io.swarm4j.docker.internal.client.IncompatibleLibraries;
 import io.swarm4j.docker.internal.pod.PodRuntimes;
-import io.swarm4j.internal.ContainerRuntimes;
+import io.swarm4j.internal.runtime.ContainerRuntimes;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.time.Time;
 import java.time.Duration;

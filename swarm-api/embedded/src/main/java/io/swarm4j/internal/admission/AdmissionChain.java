@@ -2,11 +2,11 @@ package io.swarm4j.internal.admission;
 
 import io.swarm4j.Admission;
 import io.swarm4j.agent.ExecSpec;
-import io.swarm4j.internal.Heap;
-import io.swarm4j.internal.NetworkAccess;
-import io.swarm4j.internal.StateAccess;
-import io.swarm4j.internal.SwarmOptions;
-import io.swarm4j.internal.Turns;
+import io.swarm4j.internal.calls.Turns;
+import io.swarm4j.internal.runtime.NetworkAccess;
+import io.swarm4j.internal.runtime.NetworkSurroundings;
+import io.swarm4j.internal.runtime.StateAccess;
+import io.swarm4j.internal.runtime.SwarmOptions;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.InvalidSpecException;
@@ -17,20 +17,21 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.network.allocator.AddressDemand;
+import io.swarm4j.network.internal.allocator.AddressDemand;
+import io.swarm4j.os.internal.Heap;
+import io.swarm4j.os.internal.OpenFiles;
 import io.swarm4j.scheduler.ClusterVolumes;
 import io.swarm4j.scheduler.internal.Eligibility;
-import io.swarm4j.store.Actor;
-import io.swarm4j.store.Authored;
 import io.swarm4j.store.Change;
-import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
-import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
-import io.swarm4j.store.internal.OpenFiles;
+import io.swarm4j.store.internal.Actor;
+import io.swarm4j.store.internal.Authored;
+import io.swarm4j.store.internal.Confinement;
 import io.swarm4j.store.internal.ReadKey;
 import io.swarm4j.store.internal.ReadSet;
+import io.swarm4j.store.internal.StoreTransaction;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.Failures;
@@ -261,7 +262,7 @@ public final class AdmissionChain implements AutoCloseable {
     return eligibility.allows(spec, node);
   }
 
-  StoredBytes storedBytes() {
+  public StoredBytes storedBytes() {
     return bytes;
   }
 

@@ -1,7 +1,7 @@
 package io.swarm4j.internal.admission;
 
 import io.swarm4j.Admission;
-import io.swarm4j.agent.BlockingWork;
+import io.swarm4j.agent.internal.BlockingWork;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;

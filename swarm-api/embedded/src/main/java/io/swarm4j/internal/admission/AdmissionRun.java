@@ -1,6 +1,5 @@
 package io.swarm4j.internal.admission;
 
-import io.swarm4j.internal.jobs.CallTickets;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
@@ -9,13 +8,14 @@ import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
 import io.swarm4j.store.Change;
-import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
-import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Confinement;
 import io.swarm4j.store.internal.Provisional;
-import io.swarm4j.store.internal.RequestTable;
+import io.swarm4j.store.internal.StoreTransaction;
+import io.swarm4j.store.internal.queue.CallTickets;
+import io.swarm4j.store.internal.queue.RequestTable;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -4,7 +4,7 @@ import io.swarm4j.model.Fault;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.internal.Interval;
-import io.swarm4j.orchestrator.JobCalendar;
+import io.swarm4j.orchestrator.internal.JobCalendar;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;

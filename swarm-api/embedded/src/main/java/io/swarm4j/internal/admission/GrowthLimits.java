@@ -1,5 +1,6 @@
 package io.swarm4j.internal.admission;
 
+import io.swarm4j.internal.runtime.NetworkSurroundings;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
@@ -8,11 +9,11 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.orchestrator.internal.Capacity;
+import io.swarm4j.os.internal.OpenFiles;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.internal.Demand;
-import io.swarm4j.store.internal.OpenFiles;
 import io.swarm4j.store.internal.ServiceIndex;
 import io.swarm4j.store.internal.StoredKind;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.swarm4j.internal.admission;
 
-import io.swarm4j.internal.Heap;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.os.internal.Heap;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;

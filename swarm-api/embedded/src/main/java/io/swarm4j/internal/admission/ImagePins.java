@@ -2,7 +2,6 @@ package io.swarm4j.internal.admission;
 
 import io.swarm4j.ImageResolver;
 import io.swarm4j.ImageResolver.ResolvedImage;
-import io.swarm4j.internal.ServiceLogins;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.ServiceSpec;

@@ -8,7 +8,7 @@ import io.swarm4j.model.VersionedPayload;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.VersionedNames;
+import io.swarm4j.store.internal.VersionedNames;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;

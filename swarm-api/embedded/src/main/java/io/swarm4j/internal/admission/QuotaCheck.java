@@ -1,13 +1,13 @@
 package io.swarm4j.internal.admission;
 
 import io.swarm4j.QuotaUse;
-import io.swarm4j.model.Amounts;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Quota;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.ScopeQuota.Resource;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.Amounts;
 import io.swarm4j.model.internal.QuotaAmounts;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.State;
@@ -34,7 +34,7 @@ public final class QuotaCheck {
    *
    * @param together the services that are created or changed in the same request
    */
-  QuotaCheck(State state, Collection<ServiceSpec> together, Eligibility eligibility) {
+  public QuotaCheck(State state, Collection<ServiceSpec> together, Eligibility eligibility) {
     this.eligibility = eligibility;
     this.state = state;
     this.together = together;
@@ -109,7 +109,7 @@ public final class QuotaCheck {
   }
 
   /** Returns how much of each limit of the quotas by label is used. */
-  List<QuotaUse> uses() {
+  public List<QuotaUse> uses() {
     List<QuotaUse> uses = new ArrayList<>();
     for (Quota quota : state.cluster().spec().quotas()) {
       Demand all = others(quota, "");

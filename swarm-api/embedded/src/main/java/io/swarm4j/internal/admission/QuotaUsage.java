@@ -27,10 +27,10 @@ import io.swarm4j.model.UsageAccount;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.QuotaAmounts;
 import io.swarm4j.model.internal.ReleaseLabels;
-import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.orchestrator.internal.ServiceWrites;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.State;
-import io.swarm4j.store.internal.RequestTable;
+import io.swarm4j.store.internal.queue.RequestTable;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * swarm may start without a further request, namely scheduled job runs and the tasks of an
  * automatic rollback.
  */
-final class QuotaUsage {
+public final class QuotaUsage {
   private final State state;
   private final Eligibility eligibility;
   private final Map<Resource, Long> amounts = new EnumMap<>(Resource.class);
@@ -108,7 +108,7 @@ final class QuotaUsage {
         add(Resource.VOLUMES, Math.max(wanted, stored.getOrDefault(service, Set.of()).size())));
   }
 
-  long of(Resource resource) {
+  public long of(Resource resource) {
     return amounts.getOrDefault(resource, 0L);
   }
 

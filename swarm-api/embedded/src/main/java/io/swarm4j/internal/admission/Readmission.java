@@ -1,5 +1,6 @@
 package io.swarm4j.internal.admission;
 
+import io.swarm4j.internal.runtime.NetworkSurroundings;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;

@@ -7,8 +7,8 @@ import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.State;
-import io.swarm4j.store.internal.QueuedRequest;
-import io.swarm4j.store.internal.RequestTable;
+import io.swarm4j.store.internal.queue.QueuedRequest;
+import io.swarm4j.store.internal.queue.RequestTable;
 
 /**
  * Limits the number and total size of the stored records of one scope. Fixed limits apply in

@@ -1,6 +1,7 @@
 package io.swarm4j.internal.admission;
 
-import io.swarm4j.internal.RequestWarnings;
+import io.swarm4j.internal.calls.RequestWarnings;
+import io.swarm4j.internal.runtime.NetworkSurroundings;
 import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Network;
@@ -10,10 +11,10 @@ import io.swarm4j.model.NodeDescription.Plugin;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.WorkerLabels;
-import io.swarm4j.network.NetworkLookup;
-import io.swarm4j.network.endpoint.ServiceBalancing;
-import io.swarm4j.store.Confinement;
+import io.swarm4j.network.internal.NetworkLookup;
+import io.swarm4j.network.internal.endpoint.ServiceBalancing;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.Confinement;
 import io.swarm4j.volume.internal.WriterWarnings;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,6 @@ import static io.swarm4j.model.internal.QuotaAmounts.name;
 import static io.swarm4j.model.internal.QuotaAmounts.ofTask;
 import static io.swarm4j.model.internal.QuotaAmounts.text;
 
-import io.swarm4j.internal.jobs.CallTickets;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Id;
@@ -18,6 +17,7 @@ import io.swarm4j.model.StoredRecord;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.queue.CallTickets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -76,7 +76,7 @@ public final class ScopeQuotas {
   }
 
   /** Returns the current usage of a scope, as the check of a request would count it. */
-  static QuotaUsage usage(State whole, Scope scope, Eligibility eligibility) {
+  public static QuotaUsage usage(State whole, Scope scope, Eligibility eligibility) {
     return new QuotaUsage(
         whole,
         new ScopeQuotas(whole, scope, List.of(), eligibility).members(Change::after, true),

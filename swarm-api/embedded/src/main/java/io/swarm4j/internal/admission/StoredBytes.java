@@ -1,8 +1,6 @@
 package io.swarm4j.internal.admission;
 
 import io.swarm4j.Admission;
-import io.swarm4j.internal.jobs.CallTickets;
-import io.swarm4j.model.Amounts;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Network;
@@ -12,15 +10,17 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.internal.Amounts;
 import io.swarm4j.model.internal.QuotaAmounts;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.internal.EntrySize;
 import io.swarm4j.store.internal.Footprint;
-import io.swarm4j.store.internal.QueuedRequest;
-import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.store.internal.ScopePolicies;
+import io.swarm4j.store.internal.queue.CallTickets;
+import io.swarm4j.store.internal.queue.QueuedRequest;
+import io.swarm4j.store.internal.queue.RequestTable;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The budget also covers the copies of secrets and configs that nodes keep for tasks, and the
  * maximum output of templates. This class is thread-safe.
  */
-final class StoredBytes {
+public final class StoredBytes {
   /**
    * The default limit on the bytes that managers store for one tenant. It applies if the swarm uses
    * the restricted admission profile and the tenant's quota sets no limit on stored bytes.
@@ -245,19 +245,19 @@ final class StoredBytes {
   }
 
   /** Returns the number of bytes that a scope may store, or -1 if there is no limit. */
-  long budget(Scope scope) {
+  public long budget(Scope scope) {
     boolean hasDefault = scope.featureLevel() >= firstBudgetLevel;
     return scope.quota().limit(Resource.STORED_BYTES).orElse(hasDefault ? DEFAULT_BUDGET : -1);
   }
 
   /** The bytes that managers store for a scope, and those that nodes hold for its tasks. */
-  record Usage(long stored, long copies) {
-    long total() {
+  public record Usage(long stored, long copies) {
+    public long total() {
       return QuotaAmounts.sum(stored, copies);
     }
   }
 
-  Usage usage(State whole, Scope scope) {
+  public Usage usage(State whole, Scope scope) {
     State own = whole.in(scope.name());
     long stored = recordBytes(own);
     for (Service service : own.services()) {

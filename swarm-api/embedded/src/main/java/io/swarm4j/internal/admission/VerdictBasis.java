@@ -1,9 +1,9 @@
 package io.swarm4j.internal.admission;
 
 import io.swarm4j.model.StoreObject;
-import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.ReadKey;
+import io.swarm4j.store.internal.StoreTransaction;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package io.swarm4j.internal.assembly;
 
-import io.swarm4j.store.file.StorageException;
-import io.swarm4j.store.seal.FileErrors;
+import io.swarm4j.os.internal.FileErrors;
+import io.swarm4j.store.internal.file.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

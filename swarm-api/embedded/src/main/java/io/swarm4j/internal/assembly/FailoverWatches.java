@@ -1,7 +1,7 @@
 package io.swarm4j.internal.assembly;
 
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -14,10 +14,10 @@ import java.util.function.Predicate;
  * Keeps the watches of a simulated swarm subscribed across leader changes, so that listeners miss
  * no commit.
  */
-final class FailoverWatches {
+public final class FailoverWatches {
   private final List<Watch> watches = new ArrayList<>();
 
-  AutoCloseable add(
+  public AutoCloseable add(
       ChangeFeed feed,
       long after,
       Predicate<Change> filter,
@@ -29,7 +29,7 @@ final class FailoverWatches {
     return watch;
   }
 
-  void follow(ChangeFeed feed) {
+  public void follow(ChangeFeed feed) {
     List.copyOf(watches).forEach(watch -> watch.follow(feed));
   }
 

@@ -1,14 +1,14 @@
 package io.swarm4j.internal.assembly;
 
-import io.swarm4j.agent.AgentListener;
-import io.swarm4j.agent.protocol.Managers;
-import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.agent.internal.AgentListener;
+import io.swarm4j.agent.internal.protocol.Managers;
+import io.swarm4j.dispatcher.internal.Manager;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.Redactor;
-import io.swarm4j.store.StoreTransaction;
+import io.swarm4j.store.internal.StoreTransaction;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

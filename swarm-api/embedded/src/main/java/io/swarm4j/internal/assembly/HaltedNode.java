@@ -1,13 +1,13 @@
 package io.swarm4j.internal.assembly;
 
 import io.swarm4j.agent.internal.SilentPort;
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.store.View;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

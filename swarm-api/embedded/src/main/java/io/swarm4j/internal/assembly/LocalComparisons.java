@@ -1,10 +1,10 @@
 package io.swarm4j.internal.assembly;
 
 import io.swarm4j.Diagnosis;
-import io.swarm4j.dispatcher.Manager;
-import io.swarm4j.internal.CallbackExecutor;
-import io.swarm4j.internal.StateComparison;
-import io.swarm4j.internal.SwarmOptions;
+import io.swarm4j.dispatcher.internal.Manager;
+import io.swarm4j.internal.calls.CallbackExecutor;
+import io.swarm4j.internal.nodes.StateComparison;
+import io.swarm4j.internal.runtime.SwarmOptions;
 import io.swarm4j.time.Loop;
 import java.util.List;
 import java.util.Map;

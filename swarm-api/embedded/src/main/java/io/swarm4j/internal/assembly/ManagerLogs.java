@@ -1,15 +1,15 @@
 package io.swarm4j.internal.assembly;
 
-import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.faults.FaultInjection;
+import io.swarm4j.internal.runtime.SwarmOptions;
 import io.swarm4j.model.SwarmException;
-import io.swarm4j.store.Log;
-import io.swarm4j.store.MemoryLog;
-import io.swarm4j.store.ReplicatedLogs;
 import io.swarm4j.store.View;
-import io.swarm4j.store.file.DurableLog;
-import io.swarm4j.store.file.OpenOptions;
 import io.swarm4j.store.internal.Epochs;
+import io.swarm4j.store.internal.Log;
+import io.swarm4j.store.internal.MemoryLog;
+import io.swarm4j.store.internal.ReplicatedLogs;
+import io.swarm4j.store.internal.file.DurableLog;
+import io.swarm4j.store.internal.file.OpenOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.swarm4j.internal.assembly;
 
 import io.swarm4j.assembly.internal.ManagerAssembly;
-import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.SwarmOptions;
-import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.calls.Waiting;
+import io.swarm4j.internal.runtime.SwarmOptions;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.time.VirtualTime;
 import io.swarm4j.time.internal.ThreadStarts;
 import java.time.Duration;

@@ -1,16 +1,16 @@
 package io.swarm4j.internal.assembly;
 
 import io.swarm4j.agent.internal.SoleProcess;
-import io.swarm4j.agent.protocol.Managers;
+import io.swarm4j.agent.internal.protocol.Managers;
 import io.swarm4j.assembly.internal.ManagerAssembly;
-import io.swarm4j.dispatcher.LocalManagers;
-import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.dispatcher.internal.LocalManagers;
+import io.swarm4j.dispatcher.internal.Manager;
 import io.swarm4j.internal.faults.FaultInjection;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.ChangeFeed;
-import io.swarm4j.store.CommitRing;
-import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.CommitRing;
+import io.swarm4j.store.internal.Store;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

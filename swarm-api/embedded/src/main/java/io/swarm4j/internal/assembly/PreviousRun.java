@@ -1,7 +1,7 @@
 package io.swarm4j.internal.assembly;
 
-import io.swarm4j.agent.protocol.Managers;
-import io.swarm4j.agent.protocol.ToManager.TaskReport;
+import io.swarm4j.agent.internal.protocol.Managers;
+import io.swarm4j.agent.internal.protocol.ToManager.TaskReport;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.FormerTexts;

@@ -1,8 +1,8 @@
 package io.swarm4j.internal.assembly;
 
-import io.swarm4j.agent.protocol.Managers;
-import io.swarm4j.agent.protocol.ToManager;
-import io.swarm4j.agent.protocol.ToManager.TaskReport;
+import io.swarm4j.agent.internal.protocol.Managers;
+import io.swarm4j.agent.internal.protocol.ToManager;
+import io.swarm4j.agent.internal.protocol.ToManager.TaskReport;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

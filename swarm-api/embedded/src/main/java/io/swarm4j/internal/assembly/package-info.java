@@ -1,8 +1,8 @@
 /**
- * Wires managers and agents together for the embedded swarm, the node process and the simulator.
- * Start reading at {@link EmbeddedCluster}.
+ * Wires managers and agents together for the embedded swarm and the node process. Start with {@link
+ * EmbeddedCluster}.
  *
- * <p><strong>Not API.</strong> This package may change without notice.
+ * <p>This package is not part of the public API.
  */
 @NullMarked
 package io.swarm4j.internal.assembly;

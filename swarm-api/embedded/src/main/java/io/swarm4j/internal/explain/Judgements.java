@@ -12,7 +12,7 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.internal.TaskEnds;
-import io.swarm4j.orchestrator.OutdatedTasks;
+import io.swarm4j.orchestrator.internal.OutdatedTasks;
 import io.swarm4j.scheduler.Explanation;
 import io.swarm4j.store.View;
 import java.time.Instant;

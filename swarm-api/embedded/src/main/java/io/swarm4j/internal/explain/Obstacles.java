@@ -1,6 +1,5 @@
 package io.swarm4j.internal.explain;
 
-import io.swarm4j.model.Amounts;
 import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
@@ -10,6 +9,7 @@ import io.swarm4j.model.Reason.FilterVerdict;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskSpec;
+import io.swarm4j.model.internal.Amounts;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.scheduler.Explanation;

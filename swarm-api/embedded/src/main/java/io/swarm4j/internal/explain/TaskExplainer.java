@@ -1,6 +1,6 @@
 package io.swarm4j.internal.explain;
 
-import io.swarm4j.event.Relocation;
+import io.swarm4j.event.internal.Relocation;
 import io.swarm4j.model.Account;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
@@ -10,8 +10,8 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.model.internal.TaskWaits;
-import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Confinement;
 import io.swarm4j.store.internal.TaskErrors;
 import java.time.Instant;
 import java.util.Comparator;

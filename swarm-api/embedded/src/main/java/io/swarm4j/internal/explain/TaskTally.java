@@ -12,7 +12,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ImageNodes;
 import io.swarm4j.model.internal.TaskEnds;
-import io.swarm4j.orchestrator.OutdatedTasks;
+import io.swarm4j.orchestrator.internal.OutdatedTasks;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.View;
 import java.time.Duration;

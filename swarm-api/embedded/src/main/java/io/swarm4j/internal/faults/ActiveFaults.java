@@ -2,9 +2,9 @@ package io.swarm4j.internal.faults;
 
 import io.swarm4j.Faults.Active;
 import io.swarm4j.Faults.Event;
-import io.swarm4j.internal.Losses;
-import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.calls.Waiting;
 import io.swarm4j.internal.faults.LocalTasks.LocalTask;
+import io.swarm4j.internal.runtime.Losses;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.TaskId;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.swarm4j.internal.faults;
 
-import io.swarm4j.agent.protocol.Managers;
-import io.swarm4j.agent.protocol.ToManager;
-import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.agent.internal.protocol.Managers;
+import io.swarm4j.agent.internal.protocol.ToManager;
+import io.swarm4j.agent.internal.protocol.ToNode;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;

@@ -1,12 +1,12 @@
 package io.swarm4j.internal.faults;
 
 import io.swarm4j.Faults;
-import io.swarm4j.internal.Losses;
-import io.swarm4j.internal.StateAccess;
-import io.swarm4j.internal.TrackedFaults;
-import io.swarm4j.internal.Uninterruptibly;
-import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.calls.Uninterruptibly;
+import io.swarm4j.internal.calls.Waiting;
 import io.swarm4j.internal.faults.TrafficRule.Effect;
+import io.swarm4j.internal.runtime.Losses;
+import io.swarm4j.internal.runtime.StateAccess;
+import io.swarm4j.internal.runtime.TrackedFaults;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.View;

@@ -1,8 +1,8 @@
 package io.swarm4j.internal.faults;
 
 import io.swarm4j.agent.Container;
-import io.swarm4j.agent.TaskAddresses;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.internal.TaskAddresses;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;

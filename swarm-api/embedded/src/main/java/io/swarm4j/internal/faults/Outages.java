@@ -2,7 +2,7 @@ package io.swarm4j.internal.faults;
 
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.internal.ContainerAbilities;
-import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.calls.Waiting;
 import io.swarm4j.internal.faults.LocalTasks.LocalTask;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;

@@ -1,6 +1,6 @@
 package io.swarm4j.internal.faults;
 
-import io.swarm4j.internal.PacketFaults.Connection;
+import io.swarm4j.internal.runtime.PacketFaults.Connection;
 import io.swarm4j.model.Ip;
 import java.nio.ByteBuffer;
 

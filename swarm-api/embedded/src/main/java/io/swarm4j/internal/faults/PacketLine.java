@@ -1,6 +1,6 @@
 package io.swarm4j.internal.faults;
 
-import io.swarm4j.internal.PacketFaults.Namespace;
+import io.swarm4j.internal.runtime.PacketFaults.Namespace;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayDeque;

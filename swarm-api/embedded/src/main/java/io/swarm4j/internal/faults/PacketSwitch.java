@@ -1,9 +1,9 @@
 package io.swarm4j.internal.faults;
 
-import io.swarm4j.internal.PacketFaults;
-import io.swarm4j.internal.PacketFaults.Connection;
 import io.swarm4j.internal.faults.LocalTasks.LocalTask;
 import io.swarm4j.internal.faults.PacketLine.End;
+import io.swarm4j.internal.runtime.PacketFaults;
+import io.swarm4j.internal.runtime.PacketFaults.Connection;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.TaskId;

@@ -1,12 +1,12 @@
 package io.swarm4j.internal.faults;
 
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.store.Log;
-import io.swarm4j.store.LogEntry;
-import io.swarm4j.store.MemoryLog;
-import io.swarm4j.store.ReplicatedLog;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Log;
+import io.swarm4j.store.internal.LogEntry;
+import io.swarm4j.store.internal.MemoryLog;
+import io.swarm4j.store.internal.ReplicatedLog;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import java.time.Duration;

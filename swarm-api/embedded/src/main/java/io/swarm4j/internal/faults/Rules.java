@@ -1,7 +1,7 @@
 package io.swarm4j.internal.faults;
 
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.faults.TrafficRule.Effect;
+import io.swarm4j.os.internal.Closeables;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,6 +1,6 @@
 package io.swarm4j.internal.faults;
 
-import io.swarm4j.internal.Closeables;
+import io.swarm4j.os.internal.Closeables;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

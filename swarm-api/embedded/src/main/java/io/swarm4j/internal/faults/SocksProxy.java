@@ -2,9 +2,9 @@ package io.swarm4j.internal.faults;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.NameTokens;
+import io.swarm4j.internal.runtime.NameTokens;
 import io.swarm4j.model.Ip;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.time.internal.Callbacks;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.swarm4j.internal.faults;
 
-import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.calls.Waiting;
 import io.swarm4j.internal.faults.LocalTasks.LocalTask;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.time.internal.Failures;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import io.swarm4j.HistoryEntry;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.store.Change;
-import io.swarm4j.store.history.Step;
+import io.swarm4j.store.internal.history.Step;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.swarm4j.internal.history;
 
 import io.swarm4j.HistoryEntry;
 import io.swarm4j.model.Service;
+import io.swarm4j.os.internal.HeapShare;
 import io.swarm4j.store.Change;
-import io.swarm4j.store.Rewind;
-import io.swarm4j.store.StoredHistory;
 import io.swarm4j.store.View;
-import io.swarm4j.store.history.Step;
-import io.swarm4j.store.internal.HeapShare;
+import io.swarm4j.store.internal.Rewind;
+import io.swarm4j.store.internal.StoredHistory;
+import io.swarm4j.store.internal.history.Step;
 import java.lang.ref.SoftReference;
 import java.time.Instant;
 import java.util.ArrayList;

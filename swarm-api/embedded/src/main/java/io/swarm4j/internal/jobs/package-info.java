@@ -1,8 +1,7 @@
 /**
- * Implements the API of jobs, their calls and their enqueued requests. Start reading at {@link
- * JobsApi}. The package {@code io.swarm4j.orchestrator} creates the tasks of a run.
+ * Implements the API of jobs and workers on the caller's side. Start with {@link JobsApi}.
  *
- * <p><strong>Not API.</strong> This package may change without notice.
+ * <p>This package is not part of the public API.
  */
 @NullMarked
 package io.swarm4j.internal.jobs;

@@ -1,8 +1,8 @@
 package io.swarm4j.internal.network;
 
 import io.swarm4j.model.Ip;
-import io.swarm4j.network.dataplane.LoopbackLease;
-import io.swarm4j.network.ports.PortAllocator;
+import io.swarm4j.network.internal.dataplane.LoopbackLease;
+import io.swarm4j.network.internal.ports.PortAllocator;
 import java.net.DatagramSocket;
 import java.net.SocketException;
 import org.jspecify.annotations.Nullable;

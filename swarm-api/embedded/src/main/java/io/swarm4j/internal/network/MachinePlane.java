@@ -1,15 +1,15 @@
 package io.swarm4j.internal.network;
 
 import io.swarm4j.agent.PortMap;
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
-import io.swarm4j.network.dataplane.AddressPlan;
-import io.swarm4j.network.dataplane.MachineAddresses;
-import io.swarm4j.network.dataplane.Neighbours;
-import io.swarm4j.network.dataplane.UserSpacePlane;
-import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.network.internal.BackendRelays;
+import io.swarm4j.network.internal.dataplane.AddressPlan;
+import io.swarm4j.network.internal.dataplane.MachineAddresses;
+import io.swarm4j.network.internal.dataplane.Neighbours;
+import io.swarm4j.network.internal.dataplane.UserSpacePlane;
+import io.swarm4j.network.internal.dns.Discovery;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Time;

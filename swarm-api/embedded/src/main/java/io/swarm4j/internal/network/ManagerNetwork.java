@@ -1,9 +1,9 @@
 package io.swarm4j.internal.network;
 
-import io.swarm4j.dispatcher.Manager;
-import io.swarm4j.internal.NetworkAccess;
-import io.swarm4j.network.allocator.AllocatorOptions;
-import io.swarm4j.network.dataplane.AddressPlan;
+import io.swarm4j.dispatcher.internal.Manager;
+import io.swarm4j.internal.runtime.NetworkAccess;
+import io.swarm4j.network.internal.allocator.AllocatorOptions;
+import io.swarm4j.network.internal.dataplane.AddressPlan;
 import io.swarm4j.store.State;
 import java.time.Duration;
 

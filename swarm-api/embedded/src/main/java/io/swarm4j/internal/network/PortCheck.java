@@ -1,10 +1,10 @@
 package io.swarm4j.internal.network;
 
 import io.swarm4j.agent.internal.PublishedPorts;
-import io.swarm4j.agent.protocol.FromTask.Cause;
-import io.swarm4j.agent.protocol.FromTask.Outcome;
-import io.swarm4j.agent.protocol.TaskRequest;
-import io.swarm4j.internal.NetworkAccess;
+import io.swarm4j.agent.internal.protocol.FromTask.Cause;
+import io.swarm4j.agent.internal.protocol.FromTask.Outcome;
+import io.swarm4j.agent.internal.protocol.TaskRequest;
+import io.swarm4j.internal.runtime.NetworkAccess;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;

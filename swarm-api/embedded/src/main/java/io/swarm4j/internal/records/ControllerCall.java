@@ -1,13 +1,13 @@
 package io.swarm4j.internal.records;
 
 import io.swarm4j.Controller;
-import io.swarm4j.internal.Host;
-import io.swarm4j.internal.api.ControllerGuard;
+import io.swarm4j.internal.calls.ControllerGuard;
+import io.swarm4j.internal.host.Host;
 import io.swarm4j.internal.records.ControllerFeedback.Effect;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.Change;
-import io.swarm4j.store.Confinement;
-import io.swarm4j.store.StoreTransaction;
+import io.swarm4j.store.internal.Confinement;
+import io.swarm4j.store.internal.StoreTransaction;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.swarm4j.internal.records;
 
 import io.swarm4j.Controller;
 import io.swarm4j.Records;
-import io.swarm4j.dispatcher.Manager;
-import io.swarm4j.internal.Host;
-import io.swarm4j.internal.StateAccess;
+import io.swarm4j.dispatcher.internal.Manager;
+import io.swarm4j.internal.host.Host;
+import io.swarm4j.internal.runtime.StateAccess;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.SwarmException;

@@ -1,10 +1,9 @@
 package io.swarm4j.internal.records;
 
 import io.swarm4j.Controller;
-import io.swarm4j.dispatcher.Manager;
-import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.Host;
-import io.swarm4j.internal.api.EndlessWatch;
+import io.swarm4j.dispatcher.internal.Manager;
+import io.swarm4j.internal.host.EndlessWatch;
+import io.swarm4j.internal.host.Host;
 import io.swarm4j.internal.records.ControllerFeedback.Cause;
 import io.swarm4j.internal.records.ControllerFeedback.Effect;
 import io.swarm4j.model.RecordId;
@@ -12,6 +11,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;

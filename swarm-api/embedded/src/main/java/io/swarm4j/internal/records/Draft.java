@@ -1,17 +1,19 @@
 package io.swarm4j.internal.records;
 
 import io.swarm4j.ImageResolver;
-import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.ImagePins;
+import io.swarm4j.internal.host.CommitBatch;
+import io.swarm4j.internal.host.Host;
+import io.swarm4j.internal.host.PendingCommit;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.store.Actor;
-import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
-import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Actor;
+import io.swarm4j.store.internal.Confinement;
 import io.swarm4j.store.internal.ReadSet;
+import io.swarm4j.store.internal.StoreTransaction;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Ids;
 import io.swarm4j.write.internal.Premise;

@@ -2,7 +2,7 @@ package io.swarm4j.internal.records;
 
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.internal.Sha256;
-import io.swarm4j.store.codec.RecordCodec;
+import io.swarm4j.store.internal.codec.RecordCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

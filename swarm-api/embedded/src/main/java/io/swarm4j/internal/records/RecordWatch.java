@@ -1,10 +1,10 @@
 package io.swarm4j.internal.records;
 
-import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.api.Watches;
+import io.swarm4j.internal.host.Watches;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;

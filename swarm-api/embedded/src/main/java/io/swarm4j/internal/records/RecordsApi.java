@@ -1,7 +1,8 @@
 package io.swarm4j.internal.records;
 
 import io.swarm4j.Records;
-import io.swarm4j.internal.Host;
+import io.swarm4j.internal.calls.RecordNames;
+import io.swarm4j.internal.host.Host;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;

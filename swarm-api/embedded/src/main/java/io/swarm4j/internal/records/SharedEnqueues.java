@@ -1,10 +1,12 @@
 package io.swarm4j.internal.records;
 
-import io.swarm4j.internal.Host;
-import io.swarm4j.internal.api.UpdateCall;
-import io.swarm4j.internal.jobs.NewRequest;
-import io.swarm4j.internal.records.WaitingEnqueues.Caller;
-import io.swarm4j.internal.records.WaitingEnqueues.Waiter;
+import io.swarm4j.internal.calls.UpdateCall;
+import io.swarm4j.internal.host.CommitBatch;
+import io.swarm4j.internal.host.Host;
+import io.swarm4j.internal.host.PendingCommit;
+import io.swarm4j.internal.host.WaitingEnqueues.Caller;
+import io.swarm4j.internal.host.WaitingEnqueues.Waiter;
+import io.swarm4j.internal.queue.NewRequest;
 import io.swarm4j.model.OutcomeUnknownException;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.UnavailableException;

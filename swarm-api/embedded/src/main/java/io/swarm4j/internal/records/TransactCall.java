@@ -1,11 +1,15 @@
 package io.swarm4j.internal.records;
 
 import io.swarm4j.SwarmTransaction;
-import io.swarm4j.internal.Backlog;
-import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.ImagePins;
-import io.swarm4j.internal.api.ControllerGuard;
-import io.swarm4j.internal.api.UpdateCall;
+import io.swarm4j.internal.calls.Backlog;
+import io.swarm4j.internal.calls.ControllerGuard;
+import io.swarm4j.internal.calls.RecordNames;
+import io.swarm4j.internal.calls.UpdateCall;
+import io.swarm4j.internal.host.CommitOrder;
+import io.swarm4j.internal.host.Host;
+import io.swarm4j.internal.host.PendingCommit;
+import io.swarm4j.internal.leader.Receipts;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.RecordId;

@@ -2,8 +2,8 @@ package io.swarm4j.internal.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.internal.ScriptedHeap;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.os.internal.ScriptedHeap;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.Placement;
-import io.swarm4j.model.PlacementLabels;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.PlacementLabels;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;

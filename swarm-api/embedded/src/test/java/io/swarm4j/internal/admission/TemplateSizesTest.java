@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.model.Template;
+import io.swarm4j.model.internal.Template;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

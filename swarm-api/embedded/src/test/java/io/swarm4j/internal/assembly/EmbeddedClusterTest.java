@@ -3,12 +3,12 @@ package io.swarm4j.internal.assembly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.NodeOptions;
-import io.swarm4j.internal.SwarmOptions;
+import io.swarm4j.internal.runtime.SwarmOptions;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.sim.SimulatedRuntime;
-import io.swarm4j.store.Store;
+import io.swarm4j.store.internal.Store;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;

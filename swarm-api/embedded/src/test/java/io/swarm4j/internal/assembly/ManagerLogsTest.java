@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.NodeOptions;
-import io.swarm4j.internal.SwarmOptions;
+import io.swarm4j.internal.runtime.SwarmOptions;
 import io.swarm4j.model.SwarmException;
-import io.swarm4j.store.Log;
-import io.swarm4j.store.file.DurableLog;
+import io.swarm4j.store.internal.Log;
+import io.swarm4j.store.internal.file.DurableLog;
 import io.swarm4j.time.RealTime;
 import java.io.IOException;
 import java.nio.file.Files;

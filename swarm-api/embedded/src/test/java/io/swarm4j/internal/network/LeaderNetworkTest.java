@@ -3,11 +3,11 @@ package io.swarm4j.internal.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Diagnosis;
-import io.swarm4j.network.dataplane.MachineAddresses;
-import io.swarm4j.network.dataplane.Neighbours;
-import io.swarm4j.network.dataplane.UserSpacePlane;
-import io.swarm4j.network.dns.Discovery;
-import io.swarm4j.store.FollowedState;
+import io.swarm4j.network.internal.dataplane.MachineAddresses;
+import io.swarm4j.network.internal.dataplane.Neighbours;
+import io.swarm4j.network.internal.dataplane.UserSpacePlane;
+import io.swarm4j.network.internal.dns.Discovery;
+import io.swarm4j.store.internal.FollowedState;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.JobRequest;
 import io.swarm4j.LaggingFollower;
-import io.swarm4j.internal.Host;
-import io.swarm4j.internal.jobs.NewRequest;
+import io.swarm4j.internal.host.Host;
+import io.swarm4j.internal.queue.NewRequest;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;

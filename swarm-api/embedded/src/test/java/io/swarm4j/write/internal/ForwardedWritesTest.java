@@ -2,8 +2,8 @@ package io.swarm4j.write.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.dispatcher.EndpointGate;
-import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.dispatcher.internal.EndpointGate;
+import io.swarm4j.dispatcher.internal.Manager;
 import io.swarm4j.internal.admission.Readmission;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.Meta;
@@ -20,12 +20,12 @@ import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoredRecord;
-import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.orchestrator.internal.ServiceWrites;
 import io.swarm4j.scheduler.internal.Eligibility;
-import io.swarm4j.store.MemoryLog;
-import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.MemoryLog;
+import io.swarm4j.store.internal.StoreTransaction;
 import io.swarm4j.time.VirtualTime;
 import io.swarm4j.write.internal.LeaderLink.Outcome;
 import io.swarm4j.write.internal.LeaderLink.Write;

@@ -2,8 +2,8 @@ package io.swarm4j.write.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.dispatcher.EndpointGate;
-import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.dispatcher.internal.EndpointGate;
+import io.swarm4j.dispatcher.internal.Manager;
 import io.swarm4j.internal.admission.Readmission;
 import io.swarm4j.model.Hold;
 import io.swarm4j.model.JobPolicy;
@@ -19,13 +19,13 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.UpdatePolicy;
-import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.orchestrator.internal.ServiceWrites;
 import io.swarm4j.scheduler.internal.Eligibility;
-import io.swarm4j.store.MemoryLog;
-import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.MemoryLog;
 import io.swarm4j.store.internal.ReadSet;
+import io.swarm4j.store.internal.StoreTransaction;
 import io.swarm4j.time.VirtualTime;
 import io.swarm4j.write.internal.LeaderLink.Write;
 import java.nio.charset.StandardCharsets;

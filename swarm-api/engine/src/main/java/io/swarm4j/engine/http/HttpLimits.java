@@ -1,6 +1,6 @@
 package io.swarm4j.engine.http;
 
-import io.swarm4j.store.internal.HeapShare;
+import io.swarm4j.os.internal.HeapShare;
 import java.time.Duration;
 
 /**

@@ -3,8 +3,8 @@ package io.swarm4j.engine.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.swarm4j.engine.http.Response;
-import io.swarm4j.engine.json.Json;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.json.Json;
 import java.util.List;
 import java.util.function.Function;
 

@@ -1,6 +1,6 @@
 package io.swarm4j.engine.internal;
 
-import io.swarm4j.engine.http.Request;
+import io.swarm4j.engine.internal.http.Request;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

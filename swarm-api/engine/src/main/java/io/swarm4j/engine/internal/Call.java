@@ -1,10 +1,10 @@
 package io.swarm4j.engine.internal;
 
-import io.swarm4j.engine.http.Query;
-import io.swarm4j.engine.http.Request;
-import io.swarm4j.engine.json.Fields;
-import io.swarm4j.engine.json.Json;
-import io.swarm4j.store.Actor;
+import io.swarm4j.engine.internal.http.Query;
+import io.swarm4j.engine.internal.http.Request;
+import io.swarm4j.engine.internal.json.Fields;
+import io.swarm4j.engine.internal.json.Json;
+import io.swarm4j.store.internal.Actor;
 import java.util.Map;
 import java.util.function.Supplier;
 

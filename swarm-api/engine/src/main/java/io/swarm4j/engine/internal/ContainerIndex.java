@@ -1,8 +1,8 @@
 package io.swarm4j.engine.internal;
 
 import io.swarm4j.Swarm;
-import io.swarm4j.engine.json.Digests;
-import io.swarm4j.internal.SwarmInternals;
+import io.swarm4j.engine.internal.json.Digests;
+import io.swarm4j.internal.host.SwarmInternals;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;

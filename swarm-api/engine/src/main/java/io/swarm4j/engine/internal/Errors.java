@@ -1,8 +1,8 @@
 package io.swarm4j.engine.internal;
 
-import io.swarm4j.engine.http.Response;
-import io.swarm4j.engine.json.Json;
-import io.swarm4j.engine.json.MalformedRequestException;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.json.Json;
+import io.swarm4j.engine.internal.json.MalformedRequestException;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.NotFoundException;

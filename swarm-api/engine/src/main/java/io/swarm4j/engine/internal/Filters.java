@@ -1,6 +1,6 @@
 package io.swarm4j.engine.internal;
 
-import io.swarm4j.engine.json.FilterJson;
+import io.swarm4j.engine.internal.json.FilterJson;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

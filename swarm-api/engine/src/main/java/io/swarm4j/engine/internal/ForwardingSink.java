@@ -1,6 +1,6 @@
 package io.swarm4j.engine.internal;
 
-import io.swarm4j.engine.http.Sink;
+import io.swarm4j.engine.internal.http.Sink;
 import java.time.Duration;
 
 /**

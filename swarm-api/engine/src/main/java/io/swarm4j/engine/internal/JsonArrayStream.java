@@ -1,7 +1,7 @@
 package io.swarm4j.engine.internal;
 
-import io.swarm4j.engine.http.Response;
-import io.swarm4j.engine.http.Sink;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.http.Sink;
 import java.io.ByteArrayOutputStream;
 import java.util.Iterator;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.swarm4j.engine.internal;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.NodeSeat;
-import io.swarm4j.internal.Guests;
+import io.swarm4j.internal.services.Guests;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Network;

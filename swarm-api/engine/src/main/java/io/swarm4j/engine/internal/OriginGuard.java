@@ -1,6 +1,6 @@
 package io.swarm4j.engine.internal;
 
-import io.swarm4j.engine.http.Request;
+import io.swarm4j.engine.internal.http.Request;
 import java.net.URI;
 import java.util.Locale;
 import java.util.regex.Pattern;

@@ -1,6 +1,6 @@
 package io.swarm4j.engine.internal;
 
-import io.swarm4j.engine.http.Request;
+import io.swarm4j.engine.internal.http.Request;
 import java.util.Locale;
 
 /** The permission that a route requires. Each permission includes the ones declared before it. */

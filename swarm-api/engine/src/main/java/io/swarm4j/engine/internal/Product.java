@@ -1,6 +1,6 @@
 package io.swarm4j.engine.internal;
 
-import io.swarm4j.internal.ArtifactVersions;
+import io.swarm4j.os.internal.ArtifactVersions;
 
 /** The product name and version that the Engine API reports. */
 public final class Product {

@@ -1,7 +1,7 @@
 package io.swarm4j.engine.internal;
 
-import io.swarm4j.engine.http.Request;
-import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.http.Request;
+import io.swarm4j.engine.internal.http.Response;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.swarm4j.engine.internal;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.swarm4j.engine.json.Json;
+import io.swarm4j.engine.internal.json.Json;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.Task;

@@ -1,7 +1,7 @@
 package io.swarm4j.engine.internal;
 
 import io.swarm4j.Swarm;
-import io.swarm4j.engine.json.Digests;
+import io.swarm4j.engine.internal.json.Digests;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;

@@ -1,6 +1,6 @@
 package io.swarm4j.engine.internal;
 
-import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.http.Response;
 
 /**
  * The input of a hijacked connection, which buffers the client's bytes until a command reads them.

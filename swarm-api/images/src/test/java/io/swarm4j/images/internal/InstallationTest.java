@@ -9,7 +9,7 @@ import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.compose.Stack;
-import io.swarm4j.internal.ProgramImages;
+import io.swarm4j.internal.runtime.ProgramImages;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;

@@ -3,7 +3,7 @@ package io.swarm4j.images.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Program;
-import io.swarm4j.internal.ProgramSpec;
+import io.swarm4j.internal.runtime.ProgramSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.swarm4j.node.internal;
 
 import io.swarm4j.model.Node;
 import io.swarm4j.model.internal.RestartNotice;
-import io.swarm4j.store.seal.SafeFile;
+import io.swarm4j.os.internal.SafeFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,12 +2,12 @@ package io.swarm4j.node.internal;
 
 import io.swarm4j.Diagnosis;
 import io.swarm4j.agent.Runtime;
-import io.swarm4j.agent.protocol.NodeStreams;
-import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.agent.internal.protocol.NodeStreams;
+import io.swarm4j.dispatcher.internal.Manager;
 import io.swarm4j.event.AuditReport;
-import io.swarm4j.internal.NodeAccess;
-import io.swarm4j.internal.StateAccess;
-import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.calls.Waiting;
+import io.swarm4j.internal.runtime.NodeAccess;
+import io.swarm4j.internal.runtime.StateAccess;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Node;

@@ -1,11 +1,11 @@
 package io.swarm4j.node.internal;
 
 import io.swarm4j.assembly.internal.ManagerAssembly;
-import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.dispatcher.internal.Manager;
 import io.swarm4j.event.AuditReport;
-import io.swarm4j.internal.Guests;
-import io.swarm4j.internal.StateComparison;
 import io.swarm4j.internal.admission.AdmissionChain;
+import io.swarm4j.internal.nodes.StateComparison;
+import io.swarm4j.internal.services.Guests;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
@@ -14,7 +14,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.network.dns.Discovery;
+import io.swarm4j.network.internal.dns.Discovery;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.membership.Departures;
 import io.swarm4j.node.internal.membership.JoinService;

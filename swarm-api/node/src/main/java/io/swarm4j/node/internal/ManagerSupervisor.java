@@ -1,7 +1,6 @@
 package io.swarm4j.node.internal;
 
-import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.Host;
+import io.swarm4j.internal.host.Host;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.NodeLifecycle.Operation;
@@ -15,7 +14,8 @@ import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Group;
-import io.swarm4j.store.FollowedState;
+import io.swarm4j.os.internal.Closeables;
+import io.swarm4j.store.internal.FollowedState;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.Failures;

@@ -1,6 +1,6 @@
 package io.swarm4j.node.internal;
 
-import io.swarm4j.internal.Guests;
+import io.swarm4j.internal.services.Guests;
 import io.swarm4j.model.ServiceId;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

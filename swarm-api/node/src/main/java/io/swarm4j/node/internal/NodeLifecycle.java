@@ -1,10 +1,10 @@
 package io.swarm4j.node.internal;
 
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.membership.Joining;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.raft.internal.ratis.SharedThreads;
 import io.swarm4j.store.seal.LockedException;
 import io.swarm4j.time.Loop;

@@ -1,7 +1,7 @@
 package io.swarm4j.node.internal;
 
-import io.swarm4j.agent.AgentListener;
-import io.swarm4j.agent.protocol.Assignment;
+import io.swarm4j.agent.internal.AgentListener;
+import io.swarm4j.agent.internal.protocol.Assignment;
 import io.swarm4j.model.Endpoint;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Meta;
@@ -20,8 +20,8 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus;
-import io.swarm4j.store.FollowedState;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.FollowedState;
 import io.swarm4j.time.Time;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.swarm4j.node.internal;
 
 import io.swarm4j.Diagnosis;
-import io.swarm4j.internal.StateComparison;
+import io.swarm4j.internal.nodes.StateComparison;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Notice;
 import io.swarm4j.model.UnavailableException;
@@ -9,7 +9,7 @@ import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.ManagerClient;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
-import io.swarm4j.raft.RaftMember;
+import io.swarm4j.raft.internal.RaftMember;
 import io.swarm4j.store.internal.LogPosition;
 import io.swarm4j.store.internal.LogProgress;
 import io.swarm4j.time.Loop;

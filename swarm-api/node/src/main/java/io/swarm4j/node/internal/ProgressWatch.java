@@ -1,12 +1,12 @@
 package io.swarm4j.node.internal;
 
-import io.swarm4j.internal.Host;
+import io.swarm4j.internal.host.Host;
 import io.swarm4j.model.internal.Trouble;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Question;
+import io.swarm4j.os.internal.CpuShare;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Callbacks;
-import io.swarm4j.time.internal.CpuShare;
 import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.Collections;

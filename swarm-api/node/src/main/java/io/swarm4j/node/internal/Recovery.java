@@ -1,6 +1,6 @@
 package io.swarm4j.node.internal;
 
-import io.swarm4j.internal.Host;
+import io.swarm4j.internal.host.Host;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterId;
@@ -15,15 +15,15 @@ import io.swarm4j.node.internal.config.NodeSettings;
 import io.swarm4j.node.internal.formation.FormationFile;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.SwarmAuthority;
-import io.swarm4j.raft.RaftLog;
-import io.swarm4j.raft.RaftRecovery;
 import io.swarm4j.raft.RecoveryPlan;
-import io.swarm4j.security.NodeCredentials;
+import io.swarm4j.raft.internal.RaftLog;
+import io.swarm4j.raft.internal.RaftRecovery;
 import io.swarm4j.security.NodeIdentity;
+import io.swarm4j.security.internal.NodeCredentials;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
-import io.swarm4j.store.seal.KeyVault;
-import io.swarm4j.store.seal.UnlockKey;
+import io.swarm4j.store.internal.seal.KeyVault;
+import io.swarm4j.store.internal.seal.UnlockKey;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Ids;
 import java.nio.file.Files;

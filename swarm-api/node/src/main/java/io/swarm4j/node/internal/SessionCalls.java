@@ -1,10 +1,10 @@
 package io.swarm4j.node.internal;
 
-import io.swarm4j.agent.protocol.Managers;
-import io.swarm4j.agent.protocol.ToManager;
-import io.swarm4j.agent.protocol.ToNode;
-import io.swarm4j.dispatcher.LocalManagers;
-import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.agent.internal.protocol.Managers;
+import io.swarm4j.agent.internal.protocol.ToManager;
+import io.swarm4j.agent.internal.protocol.ToNode;
+import io.swarm4j.dispatcher.internal.LocalManagers;
+import io.swarm4j.dispatcher.internal.Manager;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.internal.AddressTexts;

@@ -2,7 +2,7 @@ package io.swarm4j.node.internal;
 
 import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.node.internal.rpc.KnownManagers;
-import io.swarm4j.store.file.StorageException;
+import io.swarm4j.store.internal.file.StorageException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;

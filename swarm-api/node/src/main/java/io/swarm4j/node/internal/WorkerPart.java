@@ -1,8 +1,7 @@
 package io.swarm4j.node.internal;
 
-import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.Guests;
-import io.swarm4j.internal.Host;
+import io.swarm4j.internal.host.Host;
+import io.swarm4j.internal.services.Guests;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.membership.Joining;
@@ -10,6 +9,7 @@ import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.DetachRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Failures;
 import java.time.Duration;

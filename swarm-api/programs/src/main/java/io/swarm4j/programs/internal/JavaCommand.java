@@ -1,7 +1,7 @@
 package io.swarm4j.programs.internal;
 
-import io.swarm4j.internal.ProgramSpec;
-import io.swarm4j.internal.ProgramSpec.Kind;
+import io.swarm4j.internal.runtime.ProgramSpec;
+import io.swarm4j.internal.runtime.ProgramSpec.Kind;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;

@@ -1,7 +1,7 @@
 package io.swarm4j.programs.internal;
 
 import io.swarm4j.StandIn;
-import io.swarm4j.internal.ProgramSpec;
+import io.swarm4j.internal.runtime.ProgramSpec;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

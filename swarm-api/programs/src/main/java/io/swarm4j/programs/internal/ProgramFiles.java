@@ -2,11 +2,11 @@ package io.swarm4j.programs.internal;
 
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
-import io.swarm4j.internal.Folders;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.internal.ComposeProject;
-import io.swarm4j.store.internal.LocalFiles;
+import io.swarm4j.os.internal.Folders;
+import io.swarm4j.os.internal.LocalFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,22 +1,22 @@
 package io.swarm4j.programs.internal;
 
 import io.swarm4j.NodeOptions;
-import io.swarm4j.agent.ImageNames;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.internal.ImageNames;
 import io.swarm4j.agent.internal.VolumeSites;
-import io.swarm4j.internal.OwnedFolders;
-import io.swarm4j.internal.ProgramImages;
-import io.swarm4j.internal.ProgramSpec;
+import io.swarm4j.internal.runtime.ProgramImages;
+import io.swarm4j.internal.runtime.ProgramSpec;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.os.internal.LocalFiles;
+import io.swarm4j.os.internal.OwnedFolders;
 import io.swarm4j.process.ProcessImages;
 import io.swarm4j.process.ProcessRuntime;
 import io.swarm4j.process.internal.ProcessExtension;
 import io.swarm4j.process.internal.TaskExtension;
-import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.Times;

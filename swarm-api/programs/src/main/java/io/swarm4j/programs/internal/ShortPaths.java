@@ -1,7 +1,7 @@
 package io.swarm4j.programs.internal;
 
-import io.swarm4j.internal.Folders;
-import io.swarm4j.store.internal.LocalFiles;
+import io.swarm4j.os.internal.Folders;
+import io.swarm4j.os.internal.LocalFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,12 +3,12 @@ package io.swarm4j.programs.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.agent.TaskContext;
-import io.swarm4j.internal.Folders;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.internal.ComposeProject;
-import io.swarm4j.store.internal.LocalFiles;
+import io.swarm4j.os.internal.Folders;
+import io.swarm4j.os.internal.LocalFiles;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;

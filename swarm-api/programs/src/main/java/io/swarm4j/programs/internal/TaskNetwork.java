@@ -1,14 +1,14 @@
 package io.swarm4j.programs.internal;
 
 import io.swarm4j.agent.PortMap;
-import io.swarm4j.agent.TaskAddresses;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.internal.Relays;
+import io.swarm4j.agent.internal.TaskAddresses;
 import io.swarm4j.model.Attachment;
-import io.swarm4j.model.ContainerHostName;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.model.internal.ContainerHostName;
 import io.swarm4j.programs.internal.agent.Settings;
 import java.io.IOException;
 import java.net.ConnectException;

@@ -1,6 +1,6 @@
 package io.swarm4j.programs.internal;
 
-import io.swarm4j.internal.Folders;
+import io.swarm4j.os.internal.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

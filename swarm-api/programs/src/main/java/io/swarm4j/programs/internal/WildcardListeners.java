@@ -1,6 +1,6 @@
 package io.swarm4j.programs.internal;
 
-import io.swarm4j.agent.internal.SocketRow;
+import io.swarm4j.os.internal.SocketRow;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.swarm4j.network.lb.measure;
 
-import io.swarm4j.network.lb.Backend;
-import io.swarm4j.network.lb.Balancer;
-import io.swarm4j.network.lb.BalancerConfig;
-import io.swarm4j.network.lb.Frontend;
+import io.swarm4j.network.internal.lb.Backend;
+import io.swarm4j.network.internal.lb.Balancer;
+import io.swarm4j.network.internal.lb.BalancerConfig;
+import io.swarm4j.network.internal.lb.Frontend;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;

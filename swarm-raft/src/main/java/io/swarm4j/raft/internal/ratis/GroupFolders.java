@@ -1,6 +1,6 @@
 package io.swarm4j.raft.internal.ratis;
 
-import io.swarm4j.store.internal.DirectorySync;
+import io.swarm4j.os.internal.DirectorySync;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;

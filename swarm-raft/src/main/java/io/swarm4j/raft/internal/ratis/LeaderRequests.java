@@ -1,6 +1,6 @@
 package io.swarm4j.raft.internal.ratis;
 
-import io.swarm4j.store.internal.DirectorySync;
+import io.swarm4j.os.internal.DirectorySync;
 import io.swarm4j.store.internal.DiskSpace;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.MonotonicTime;

@@ -1,7 +1,7 @@
 package io.swarm4j.raft.internal.ratis;
 
 import io.swarm4j.model.SwarmException;
-import io.swarm4j.store.internal.JarVersions;
+import io.swarm4j.os.internal.JarVersions;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;

@@ -2,7 +2,7 @@ package io.swarm4j.raft.internal.ratis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.swarm4j.store.seal.SafeFile;
+import io.swarm4j.os.internal.SafeFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.swarm4j.raft.internal.ratis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.swarm4j.os.internal.SafeFile;
 import io.swarm4j.store.internal.TextChecksum;
-import io.swarm4j.store.seal.SafeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.swarm4j.docker.internal.client;
 
-import io.swarm4j.agent.internal.OperatingSystems;
 import io.swarm4j.docker.EngineAddress;
+import io.swarm4j.os.internal.OperatingSystems;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

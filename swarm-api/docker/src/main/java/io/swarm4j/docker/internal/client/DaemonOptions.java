@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Ip;
-import io.swarm4j.network.dns.ResolvConf;
+import io.swarm4j.network.internal.dns.ResolvConf;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.swarm4j.docker.internal.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.swarm4j.agent.HostFacts;
+import io.swarm4j.agent.internal.HostFacts;
 import io.swarm4j.model.GenericResource;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeDescription.Plugin;

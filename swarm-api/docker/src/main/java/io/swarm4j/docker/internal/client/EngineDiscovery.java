@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.swarm4j.agent.internal.OperatingSystems;
 import io.swarm4j.docker.EngineAddress;
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.os.internal.Closeables;
+import io.swarm4j.os.internal.OperatingSystems;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

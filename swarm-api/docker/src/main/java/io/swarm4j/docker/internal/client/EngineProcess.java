@@ -1,7 +1,7 @@
 package io.swarm4j.docker.internal.client;
 
 import io.swarm4j.agent.internal.LeaseGuard;
-import io.swarm4j.agent.internal.MarkedProcesses;
+import io.swarm4j.os.internal.MarkedProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.swarm4j.docker.internal.client;
 
-import io.swarm4j.agent.BlockingWork;
+import io.swarm4j.agent.internal.BlockingWork;
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;

@@ -2,7 +2,7 @@ package io.swarm4j.docker.internal.client;
 
 import com.github.dockerjava.api.model.Event;
 import com.github.dockerjava.api.model.EventType;
-import io.swarm4j.agent.BlockingWork;
+import io.swarm4j.agent.internal.BlockingWork;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.Backoff;

@@ -1,8 +1,8 @@
 package io.swarm4j.docker.internal.client;
 
-import io.swarm4j.internal.ArtifactVersions;
 import io.swarm4j.model.SwarmException;
-import io.swarm4j.store.internal.JarVersions;
+import io.swarm4j.os.internal.ArtifactVersions;
+import io.swarm4j.os.internal.JarVersions;
 import java.util.Set;
 import java.util.function.Supplier;
 

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarm4j.agent.Container.Usage;
-import io.swarm4j.agent.internal.SocketRow;
 import io.swarm4j.docker.internal.client.EngineConnection;
+import io.swarm4j.os.internal.SocketRow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

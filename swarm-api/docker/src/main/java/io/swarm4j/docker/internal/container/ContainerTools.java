@@ -1,9 +1,9 @@
 package io.swarm4j.docker.internal.container;
 
-import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
+import io.swarm4j.agent.internal.BlockingWork;
 import io.swarm4j.docker.PullPolicy;
 import io.swarm4j.docker.RegistryCredentials;
 import io.swarm4j.docker.internal.client.EngineConnection;

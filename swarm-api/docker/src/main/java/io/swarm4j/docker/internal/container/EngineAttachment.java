@@ -1,10 +1,10 @@
 package io.swarm4j.docker.internal.container;
 
-import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.TerminalSize;
+import io.swarm4j.agent.internal.BlockingWork;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.HijackedStream;
 import java.io.IOException;

@@ -2,12 +2,12 @@ package io.swarm4j.docker.internal.container;
 
 import com.github.dockerjava.api.command.ExecCreateCmd;
 import com.github.dockerjava.api.command.InspectExecResponse;
-import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TerminalSize;
+import io.swarm4j.agent.internal.BlockingWork;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.HijackedStream;

@@ -3,7 +3,7 @@ package io.swarm4j.docker.internal.container;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.exception.DockerException;
 import io.swarm4j.docker.internal.client.EngineConnection;
-import io.swarm4j.internal.ContainerRuntimes.Inventory;
+import io.swarm4j.internal.runtime.ContainerRuntimes.Inventory;
 import io.swarm4j.model.Subnet;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -8,7 +8,7 @@ import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.SpareHostName;
-import io.swarm4j.network.dns.Discovery;
+import io.swarm4j.network.internal.dns.Discovery;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Callbacks;

@@ -1,6 +1,6 @@
 package io.swarm4j.docker.internal.container;
 
-import io.swarm4j.agent.LineSplitter;
+import io.swarm4j.agent.internal.LineSplitter;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

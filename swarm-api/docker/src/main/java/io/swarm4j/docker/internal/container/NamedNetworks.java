@@ -10,7 +10,7 @@ import io.swarm4j.compose.Stack;
 import io.swarm4j.docker.ContainerNetworking.NetworkEndpoint;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
-import io.swarm4j.internal.FormerEngineLabels;
+import io.swarm4j.internal.runtime.FormerEngineLabels;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.EngineOptions;
 import io.swarm4j.model.Ip;

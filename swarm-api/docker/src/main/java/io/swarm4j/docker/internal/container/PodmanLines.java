@@ -2,7 +2,7 @@ package io.swarm4j.docker.internal.container;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.swarm4j.agent.LineSplitter;
+import io.swarm4j.agent.internal.LineSplitter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;

@@ -1,6 +1,6 @@
 package io.swarm4j.docker.internal.container;
 
-import io.swarm4j.internal.Closeables;
+import io.swarm4j.os.internal.Closeables;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;

@@ -2,7 +2,7 @@ package io.swarm4j.docker.internal.helper;
 
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerTools;
-import io.swarm4j.internal.PacketFaults.Connection;
+import io.swarm4j.internal.runtime.PacketFaults.Connection;
 import io.swarm4j.model.Ip;
 import java.io.IOException;
 import java.net.ConnectException;

@@ -1,7 +1,7 @@
 package io.swarm4j.docker.internal.helper;
 
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Ip;
+import io.swarm4j.os.internal.Closeables;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -1,8 +1,8 @@
 package io.swarm4j.docker.internal.helper;
 
-import io.swarm4j.agent.BlockingWork;
-import io.swarm4j.internal.Closeables;
+import io.swarm4j.agent.internal.BlockingWork;
 import io.swarm4j.model.Ip;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.time.internal.Times;
 import java.io.IOException;
 import java.net.BindException;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.HijackedStream;
-import io.swarm4j.internal.Closeables;
+import io.swarm4j.os.internal.Closeables;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

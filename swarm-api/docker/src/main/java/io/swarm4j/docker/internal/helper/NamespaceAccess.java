@@ -1,6 +1,6 @@
 package io.swarm4j.docker.internal.helper;
 
-import io.swarm4j.internal.PacketFaults.Connection;
+import io.swarm4j.internal.runtime.PacketFaults.Connection;
 import io.swarm4j.model.Ip;
 import io.swarm4j.time.internal.Times;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.swarm4j.docker.internal.helper;
 
-import io.swarm4j.agent.BlockingWork;
-import io.swarm4j.internal.PacketFaults.Connection;
+import io.swarm4j.agent.internal.BlockingWork;
+import io.swarm4j.internal.runtime.PacketFaults.Connection;
 import io.swarm4j.model.Ip;
 import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import com.github.dockerjava.api.model.AuthConfig;
 import io.swarm4j.compose.Project;
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.docker.internal.client.StoredLogins;
-import io.swarm4j.store.internal.LocalFiles;
+import io.swarm4j.os.internal.LocalFiles;
 import io.swarm4j.time.internal.Subprocess;
 import java.io.BufferedReader;
 import java.io.File;

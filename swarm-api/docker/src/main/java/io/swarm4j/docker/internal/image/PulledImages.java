@@ -12,7 +12,7 @@ import io.swarm4j.agent.ImageUse;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.BuiltImages;
-import io.swarm4j.store.seal.SafeFile;
+import io.swarm4j.os.internal.SafeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.swarm4j.docker.internal.kernel;
 
-import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.calls.Waiting;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.network.dataplane.kernel.KernelPlane;
+import io.swarm4j.network.internal.kernel.KernelPlane;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.time.Time;
 import java.io.IOException;
 import java.net.DatagramPacket;

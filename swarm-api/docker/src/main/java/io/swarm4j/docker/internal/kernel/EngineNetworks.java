@@ -12,7 +12,7 @@ import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.internal.Macvlan;
-import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
+import io.swarm4j.network.internal.kernel.KernelConfig.Overlay;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Subnet;
-import io.swarm4j.network.dataplane.kernel.KernelException;
-import io.swarm4j.network.dataplane.kernel.KernelPlane;
-import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
+import io.swarm4j.network.internal.kernel.KernelException;
+import io.swarm4j.network.internal.kernel.KernelPlane;
+import io.swarm4j.network.internal.kernel.NetworkNamespace;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.io.IOException;

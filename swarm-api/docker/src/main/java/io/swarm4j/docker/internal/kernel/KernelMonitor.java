@@ -2,7 +2,7 @@ package io.swarm4j.docker.internal.kernel;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
+import io.swarm4j.network.internal.kernel.NetworkNamespace;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.MonotonicTime;

@@ -1,7 +1,7 @@
 package io.swarm4j.docker.internal.pod;
 
 import io.swarm4j.docker.internal.helper.HelperContainer;
-import io.swarm4j.internal.Losses;
+import io.swarm4j.internal.runtime.Losses;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.Times;

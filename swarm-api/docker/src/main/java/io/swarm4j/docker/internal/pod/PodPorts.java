@@ -1,8 +1,8 @@
 package io.swarm4j.docker.internal.pod;
 
 import io.swarm4j.agent.PortMap;
-import io.swarm4j.agent.TaskAddresses;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.internal.TaskAddresses;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.helper.PortBridge;
 import io.swarm4j.model.PortSpec;

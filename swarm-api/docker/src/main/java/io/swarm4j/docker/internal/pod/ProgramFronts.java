@@ -1,9 +1,9 @@
 package io.swarm4j.docker.internal.pod;
 
 import com.github.dockerjava.api.model.ContainerNetwork;
-import io.swarm4j.agent.TaskAddresses;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.internal.Relays;
+import io.swarm4j.agent.internal.TaskAddresses;
 import io.swarm4j.docker.internal.container.NamedNetworks;
 import io.swarm4j.docker.internal.helper.HelperContainer;
 import io.swarm4j.model.Ip;
@@ -17,7 +17,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.internal.ImageSupport;
-import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.internal.NetworkLookup;
 import io.swarm4j.store.View;
 import java.io.IOException;
 import java.net.ConnectException;

@@ -12,7 +12,7 @@ import io.swarm4j.docker.internal.image.ImageBuild;
 import io.swarm4j.docker.internal.image.ImageStore;
 import io.swarm4j.docker.internal.image.ProgressLog;
 import io.swarm4j.docker.internal.image.PullPeriods;
-import io.swarm4j.internal.BuildOrder;
+import io.swarm4j.internal.runtime.BuildOrder;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;

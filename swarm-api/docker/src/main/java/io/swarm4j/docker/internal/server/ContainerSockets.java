@@ -3,7 +3,7 @@ package io.swarm4j.docker.internal.server;
 import io.swarm4j.agent.Container.ProbeResult;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
-import io.swarm4j.agent.NetProbe;
+import io.swarm4j.agent.internal.NetProbe;
 import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.model.HealthCheck.Probe;

@@ -6,7 +6,7 @@ import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
+import io.swarm4j.network.internal.kernel.NetworkNamespace;
 import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;

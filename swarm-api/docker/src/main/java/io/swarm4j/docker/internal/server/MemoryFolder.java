@@ -2,7 +2,7 @@ package io.swarm4j.docker.internal.server;
 
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.docker.internal.client.Transports;
-import io.swarm4j.internal.Folders;
+import io.swarm4j.os.internal.Folders;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

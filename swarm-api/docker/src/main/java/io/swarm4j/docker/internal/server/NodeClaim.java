@@ -1,9 +1,9 @@
 package io.swarm4j.docker.internal.server;
 
 import io.swarm4j.docker.internal.client.EngineDescription;
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.os.internal.Closeables;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;

@@ -2,7 +2,7 @@ package io.swarm4j.docker.internal.server;
 
 import io.swarm4j.docker.ContainerNetworking.Attachments;
 import io.swarm4j.model.ContainerSpec.DnsConfig;
-import io.swarm4j.network.dns.ResolvConf;
+import io.swarm4j.network.internal.dns.ResolvConf;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

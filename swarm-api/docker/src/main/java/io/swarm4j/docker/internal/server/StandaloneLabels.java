@@ -1,9 +1,9 @@
 package io.swarm4j.docker.internal.server;
 
 import io.swarm4j.docker.internal.container.ContainerLabels;
-import io.swarm4j.internal.Guests;
-import io.swarm4j.model.GuestServices;
+import io.swarm4j.internal.services.Guests;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.GuestServices;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.swarm4j.docker.internal.server;
 
 import io.swarm4j.docker.internal.volume.EngineVolumes;
-import io.swarm4j.internal.Closeables;
+import io.swarm4j.os.internal.Closeables;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

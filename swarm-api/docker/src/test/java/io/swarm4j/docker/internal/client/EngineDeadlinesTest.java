@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.ExecStreams;
+import io.swarm4j.agent.internal.BlockingWork;
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.docker.Warnings;
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.VirtualTime;

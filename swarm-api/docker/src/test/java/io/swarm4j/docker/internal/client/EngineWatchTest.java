@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.github.dockerjava.api.model.Event;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.swarm4j.agent.BlockingWork;
+import io.swarm4j.agent.internal.BlockingWork;
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.RealTime;

@@ -2,7 +2,7 @@ package io.swarm4j.docker.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.store.internal.JarVersions;
+import io.swarm4j.os.internal.JarVersions;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;

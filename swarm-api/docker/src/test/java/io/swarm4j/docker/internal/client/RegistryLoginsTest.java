@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.github.dockerjava.api.model.AuthConfig;
 import io.swarm4j.docker.RegistryCredentials;
-import io.swarm4j.internal.ServiceLogins;
+import io.swarm4j.internal.admission.ServiceLogins;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.ServiceSpec;
 import java.nio.file.Path;

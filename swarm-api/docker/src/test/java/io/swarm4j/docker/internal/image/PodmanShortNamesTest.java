@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.docker.PullPolicy;
 import io.swarm4j.docker.internal.client.EngineConnection;
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.ImageLabels;
+import io.swarm4j.os.internal.Closeables;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;

@@ -2,7 +2,7 @@ package io.swarm4j.docker.internal.pod;
 
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.docker.internal.client.EngineConnection;
-import io.swarm4j.internal.ContainerRuntimes;
+import io.swarm4j.internal.runtime.ContainerRuntimes;
 import io.swarm4j.store.View;
 import io.swarm4j.time.RealTime;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.swarm4j.docker.internal.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.agent.internal.MarkedProcesses;
 import io.swarm4j.docker.internal.container.ContainerLabels;
+import io.swarm4j.os.internal.MarkedProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.swarm4j.engine.internal.attachments;
 
 import io.swarm4j.Swarm;
-import io.swarm4j.internal.SwarmInternals;
-import io.swarm4j.model.GuestServices;
+import io.swarm4j.internal.host.SwarmInternals;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.GuestServices;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;

@@ -1,7 +1,7 @@
 package io.swarm4j.engine.internal.budget;
 
-import io.swarm4j.engine.http.Request;
-import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.http.Request;
+import io.swarm4j.engine.internal.http.Response;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 

@@ -1,13 +1,13 @@
 package io.swarm4j.engine.internal.callers;
 
 import io.swarm4j.engine.Caller;
-import io.swarm4j.engine.http.Outlet;
-import io.swarm4j.engine.http.Peer;
-import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.engine.internal.http.Outlet;
+import io.swarm4j.engine.internal.http.Peer;
+import io.swarm4j.engine.internal.http.Request;
 import io.swarm4j.model.Scope;
 import io.swarm4j.node.internal.pki.ApiAuthority;
-import io.swarm4j.security.Certificates;
+import io.swarm4j.security.internal.Certificates;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.LostRevisions;
 import java.security.cert.X509Certificate;

@@ -1,9 +1,7 @@
 package io.swarm4j.engine.internal.callers;
 
-import io.swarm4j.agent.BlockingWork;
+import io.swarm4j.agent.internal.BlockingWork;
 import io.swarm4j.engine.NodeSeat;
-import io.swarm4j.engine.http.Request;
-import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.PerSwarm;
@@ -12,10 +10,12 @@ import io.swarm4j.engine.internal.budget.ClientBudget;
 import io.swarm4j.engine.internal.budget.ClientConnections;
 import io.swarm4j.engine.internal.callers.OpenStreams.Grant;
 import io.swarm4j.engine.internal.callers.Tenants.Tenant;
+import io.swarm4j.engine.internal.http.Request;
+import io.swarm4j.engine.internal.http.Response;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.model.SwarmException;
-import io.swarm4j.store.Actor;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Actor;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Callbacks;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.swarm4j.engine.internal.callers;
 
-import io.swarm4j.engine.http.Response;
-import io.swarm4j.engine.http.Sink;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.http.Sink;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

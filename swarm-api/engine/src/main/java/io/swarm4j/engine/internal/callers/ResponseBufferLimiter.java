@@ -1,10 +1,10 @@
 package io.swarm4j.engine.internal.callers;
 
-import io.swarm4j.engine.http.Response;
-import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.internal.ForwardingSink;
 import io.swarm4j.engine.internal.WaitingInput;
-import io.swarm4j.store.internal.HeapUse;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.http.Sink;
+import io.swarm4j.os.internal.HeapUse;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,10 +2,10 @@ package io.swarm4j.engine.internal.proxy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.internal.Call;
-import io.swarm4j.engine.json.FilterJson;
-import io.swarm4j.engine.json.Json;
+import io.swarm4j.engine.internal.http.Request;
+import io.swarm4j.engine.internal.json.FilterJson;
+import io.swarm4j.engine.internal.json.Json;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

@@ -3,7 +3,7 @@ package io.swarm4j.engine.internal.proxy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.swarm4j.engine.json.HostPorts;
+import io.swarm4j.engine.internal.json.HostPorts;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Task;

@@ -1,7 +1,7 @@
 package io.swarm4j.engine.internal.routes;
 
-import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.internal.WaitingInput;
+import io.swarm4j.engine.internal.http.Sink;
 import java.io.InputStream;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;

@@ -4,14 +4,14 @@ import static io.swarm4j.engine.internal.Permission.DEPLOY;
 import static io.swarm4j.engine.internal.Permission.READ;
 
 import io.swarm4j.Swarm;
-import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Answers;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.internal.Routes;
 import io.swarm4j.engine.internal.TaskContainers;
-import io.swarm4j.engine.json.ContainerJson;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.json.ContainerJson;
 import io.swarm4j.model.Task;
 import java.time.Duration;
 import java.util.Locale;

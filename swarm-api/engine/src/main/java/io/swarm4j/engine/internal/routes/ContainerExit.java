@@ -1,13 +1,13 @@
 package io.swarm4j.engine.internal.routes;
 
 import io.swarm4j.Swarm;
-import io.swarm4j.engine.http.Sink;
-import io.swarm4j.engine.json.Json;
-import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.SwarmInternals;
+import io.swarm4j.engine.internal.http.Sink;
+import io.swarm4j.engine.internal.json.Json;
+import io.swarm4j.internal.host.SwarmInternals;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;

@@ -3,11 +3,11 @@ package io.swarm4j.engine.internal.routes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Answers;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Call;
-import io.swarm4j.engine.json.Json;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.json.Json;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.swarm4j.engine.internal.routes;
 
-import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.internal.http.Sink;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.time.internal.Backoff;
 import io.swarm4j.time.internal.Callbacks;

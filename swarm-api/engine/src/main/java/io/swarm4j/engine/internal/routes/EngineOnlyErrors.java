@@ -1,8 +1,8 @@
 package io.swarm4j.engine.internal.routes;
 
-import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.engine.internal.http.Request;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

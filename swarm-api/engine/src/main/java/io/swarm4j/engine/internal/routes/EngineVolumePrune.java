@@ -2,11 +2,11 @@ package io.swarm4j.engine.internal.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.internal.Filters;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.json.Json;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
-import io.swarm4j.engine.json.Json;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

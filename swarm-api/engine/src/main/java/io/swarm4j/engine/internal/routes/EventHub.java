@@ -1,10 +1,10 @@
 package io.swarm4j.engine.internal.routes;
 
 import io.swarm4j.Swarm;
-import io.swarm4j.engine.http.Sink;
-import io.swarm4j.engine.json.EventJson;
+import io.swarm4j.engine.internal.http.Sink;
+import io.swarm4j.engine.internal.json.EventJson;
 import io.swarm4j.event.SwarmEvent;
-import io.swarm4j.internal.SwarmInternals;
+import io.swarm4j.internal.host.SwarmInternals;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;

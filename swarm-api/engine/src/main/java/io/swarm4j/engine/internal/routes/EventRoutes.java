@@ -2,16 +2,16 @@ package io.swarm4j.engine.internal.routes;
 
 import static io.swarm4j.engine.internal.Permission.READ;
 
-import io.swarm4j.engine.http.Response;
-import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.internal.Filters;
 import io.swarm4j.engine.internal.PerSwarm;
 import io.swarm4j.engine.internal.Routes;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.http.Sink;
+import io.swarm4j.engine.internal.json.EventJson;
 import io.swarm4j.engine.internal.proxy.NetworkNames;
-import io.swarm4j.engine.json.EventJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;

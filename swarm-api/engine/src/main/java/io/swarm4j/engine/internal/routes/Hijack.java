@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
-import io.swarm4j.engine.http.Response;
-import io.swarm4j.engine.http.Sink;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.http.Sink;
 import java.io.OutputStream;
 import java.util.Map;
 import java.util.function.Function;

@@ -2,12 +2,12 @@ package io.swarm4j.engine.internal.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.swarm4j.engine.http.Response;
-import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.internal.ForwardingSink;
 import io.swarm4j.engine.internal.Routes;
-import io.swarm4j.engine.json.Json;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.http.Sink;
+import io.swarm4j.engine.internal.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.util.Locale;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.swarm4j.engine.internal.routes;
 
-import io.swarm4j.engine.http.Sink;
+import io.swarm4j.engine.internal.http.Sink;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.stream.LogEntry;
 import io.swarm4j.stream.LogGap;

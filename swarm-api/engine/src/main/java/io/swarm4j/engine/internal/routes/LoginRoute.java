@@ -1,14 +1,14 @@
 package io.swarm4j.engine.internal.routes;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Answers;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.internal.callers.TenantRegistries;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.json.Json;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
-import io.swarm4j.engine.json.Json;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

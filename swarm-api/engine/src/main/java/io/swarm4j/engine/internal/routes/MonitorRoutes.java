@@ -3,8 +3,8 @@ package io.swarm4j.engine.internal.routes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.engine.NodeSeat;
-import io.swarm4j.engine.http.Request;
-import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.http.Request;
+import io.swarm4j.engine.internal.http.Response;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

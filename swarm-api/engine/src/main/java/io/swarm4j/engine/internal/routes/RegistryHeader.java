@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Call;
-import io.swarm4j.engine.json.Json;
+import io.swarm4j.engine.internal.json.Json;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Service;

@@ -7,7 +7,7 @@ import io.swarm4j.Swarm;
 import io.swarm4j.SwarmVolumes;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Filters;
-import io.swarm4j.engine.json.Json;
+import io.swarm4j.engine.internal.json.Json;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Scope;

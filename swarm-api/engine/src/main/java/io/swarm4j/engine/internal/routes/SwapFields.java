@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Call;
-import io.swarm4j.engine.json.Fields;
-import io.swarm4j.engine.json.Json;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.json.Fields;
+import io.swarm4j.engine.internal.json.Json;
 import io.swarm4j.model.ResourceRequirements;
 import io.swarm4j.model.ServiceSpec;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.swarm4j.engine.internal.routes;
 
-import io.swarm4j.engine.http.Response;
-import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Call;
-import io.swarm4j.internal.Closeables;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.http.Sink;
+import io.swarm4j.os.internal.Closeables;
 import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.ThreadStarts;

@@ -5,13 +5,13 @@ import static io.swarm4j.engine.internal.Permission.OPERATOR;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.SwarmVolumes;
-import io.swarm4j.engine.http.Response;
-import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Answers;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.internal.Routes;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.http.Sink;
 import io.swarm4j.model.internal.Printable;
 import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.Failures;

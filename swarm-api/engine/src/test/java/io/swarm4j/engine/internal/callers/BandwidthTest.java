@@ -3,8 +3,8 @@ package io.swarm4j.engine.internal.callers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarm4j.engine.http.Response;
-import io.swarm4j.engine.http.Sink;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.http.Sink;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;

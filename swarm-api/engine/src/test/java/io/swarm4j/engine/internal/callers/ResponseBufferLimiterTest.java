@@ -2,7 +2,7 @@ package io.swarm4j.engine.internal.callers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.http.Response;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;

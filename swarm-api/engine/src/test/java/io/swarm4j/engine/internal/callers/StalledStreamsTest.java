@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.swarm4j.Swarm;
-import io.swarm4j.engine.http.Query;
-import io.swarm4j.engine.http.Request;
-import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Permission;
 import io.swarm4j.engine.internal.budget.ClientBudget;
-import io.swarm4j.engine.json.Json;
+import io.swarm4j.engine.internal.http.Query;
+import io.swarm4j.engine.internal.http.Request;
+import io.swarm4j.engine.internal.http.Response;
+import io.swarm4j.engine.internal.json.Json;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.time.VirtualTime;

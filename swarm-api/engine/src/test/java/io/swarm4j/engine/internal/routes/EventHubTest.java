@@ -3,7 +3,7 @@ package io.swarm4j.engine.internal.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Swarm;
-import io.swarm4j.engine.http.Sink;
+import io.swarm4j.engine.internal.http.Sink;
 import io.swarm4j.model.ServiceSpec;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.BlockingQueue;

@@ -1,6 +1,6 @@
 package io.swarm4j.node.internal.config;
 
-import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.calls.Waiting;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.UnavailableException;

@@ -1,7 +1,7 @@
 package io.swarm4j.node.internal.config;
 
-import io.swarm4j.store.internal.DirectorySync;
-import io.swarm4j.store.internal.LocalFiles;
+import io.swarm4j.os.internal.DirectorySync;
+import io.swarm4j.os.internal.LocalFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.swarm4j.node.internal.config;
 import io.swarm4j.Admission;
 import io.swarm4j.ImageResolver;
 import io.swarm4j.RuntimeFactory;
-import io.swarm4j.internal.ImageBuilders;
+import io.swarm4j.internal.runtime.ImageBuilders;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.security.CertificateIssuer;

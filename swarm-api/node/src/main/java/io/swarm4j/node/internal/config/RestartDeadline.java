@@ -3,7 +3,7 @@ package io.swarm4j.node.internal.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.model.internal.RestartNotice;
-import io.swarm4j.store.seal.SafeFile;
+import io.swarm4j.os.internal.SafeFile;
 import io.swarm4j.time.Time;
 import java.io.IOException;
 import java.nio.file.Files;

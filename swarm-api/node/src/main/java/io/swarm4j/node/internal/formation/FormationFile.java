@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.formation.internal.Standing.Phase;
-import io.swarm4j.store.file.StorageException;
+import io.swarm4j.os.internal.SafeFile;
 import io.swarm4j.store.internal.TextChecksum;
-import io.swarm4j.store.seal.SafeFile;
+import io.swarm4j.store.internal.file.StorageException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;

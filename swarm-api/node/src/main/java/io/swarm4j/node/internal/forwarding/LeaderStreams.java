@@ -1,11 +1,11 @@
 package io.swarm4j.node.internal.forwarding;
 
-import io.swarm4j.agent.protocol.FromTask;
-import io.swarm4j.agent.protocol.FromTask.Cause;
-import io.swarm4j.agent.protocol.FromTask.Outcome;
-import io.swarm4j.agent.protocol.NodeStreams;
-import io.swarm4j.agent.protocol.TaskRequest;
-import io.swarm4j.agent.protocol.ToTask;
+import io.swarm4j.agent.internal.protocol.FromTask;
+import io.swarm4j.agent.internal.protocol.FromTask.Cause;
+import io.swarm4j.agent.internal.protocol.FromTask.Outcome;
+import io.swarm4j.agent.internal.protocol.NodeStreams;
+import io.swarm4j.agent.internal.protocol.TaskRequest;
+import io.swarm4j.agent.internal.protocol.ToTask;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.config.HostPort;

@@ -9,7 +9,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.internal.AddressTexts;
-import io.swarm4j.network.dataplane.LoopbackLease;
+import io.swarm4j.network.internal.dataplane.LoopbackLease;
 import io.swarm4j.node.internal.config.AddressSelection;
 import io.swarm4j.node.internal.config.Advertised;
 import io.swarm4j.node.internal.config.HostPort;

@@ -8,7 +8,7 @@ import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Certified;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Group;
 import io.swarm4j.node.internal.rpc.NodeProtocol.RenewRequest;
-import io.swarm4j.store.seal.KeyRing;
+import io.swarm4j.store.internal.seal.KeyRing;
 import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;

@@ -1,7 +1,7 @@
 package io.swarm4j.node.internal.membership;
 
 import io.swarm4j.model.ConflictException;
-import io.swarm4j.store.internal.OpenFiles;
+import io.swarm4j.os.internal.OpenFiles;
 import java.util.function.LongSupplier;
 
 /**

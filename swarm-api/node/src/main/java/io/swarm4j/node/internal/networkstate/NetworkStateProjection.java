@@ -36,7 +36,7 @@ import io.swarm4j.model.UsageAccount;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.model.internal.RestartNotice;
-import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.internal.NetworkLookup;
 import io.swarm4j.store.internal.ScopePolicies;
 import java.time.Instant;
 import java.util.Comparator;

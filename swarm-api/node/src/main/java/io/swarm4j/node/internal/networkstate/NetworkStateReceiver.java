@@ -8,7 +8,7 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.NetworkDelta;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.Reachable;
 import io.swarm4j.node.internal.rpc.StateChecksums;
-import io.swarm4j.store.FollowedState;
+import io.swarm4j.store.internal.FollowedState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -9,7 +9,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.node.internal.networkstate.NetworkStateTable.Encoded;
 import io.swarm4j.node.internal.rpc.RecordMarshaller;
 import io.swarm4j.node.internal.rpc.StateChecksums;
-import io.swarm4j.store.CorruptDataException;
+import io.swarm4j.store.internal.CorruptDataException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal.networkstate;
 
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.StoreObject;
@@ -11,15 +10,16 @@ import io.swarm4j.node.internal.relay.HostDataPlane;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.Reachable;
 import io.swarm4j.node.internal.rpc.RecordMarshaller;
+import io.swarm4j.os.internal.Closeables;
+import io.swarm4j.os.internal.SafeFile;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
-import io.swarm4j.store.FollowedState;
 import io.swarm4j.store.View;
-import io.swarm4j.store.seal.KeyRing;
-import io.swarm4j.store.seal.SafeFile;
-import io.swarm4j.store.seal.Seal;
-import io.swarm4j.store.seal.UnlockKey;
+import io.swarm4j.store.internal.FollowedState;
+import io.swarm4j.store.internal.seal.KeyRing;
+import io.swarm4j.store.internal.seal.Seal;
+import io.swarm4j.store.internal.seal.UnlockKey;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;

@@ -3,7 +3,7 @@ package io.swarm4j.node.internal.pki;
 import io.swarm4j.model.ClientAuthority;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.ScopeId;
-import io.swarm4j.security.Certificates;
+import io.swarm4j.security.internal.Certificates;
 import io.swarm4j.time.Time;
 import java.security.KeyPair;
 import java.security.PublicKey;

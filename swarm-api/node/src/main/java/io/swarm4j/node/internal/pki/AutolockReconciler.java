@@ -1,8 +1,8 @@
 package io.swarm4j.node.internal.pki;
 
-import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.dispatcher.internal.Manager;
 import io.swarm4j.model.Payload;
-import io.swarm4j.store.seal.UnlockKey;
+import io.swarm4j.store.internal.seal.UnlockKey;
 import io.swarm4j.time.internal.Callbacks;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,9 +2,9 @@ package io.swarm4j.node.internal.pki;
 
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.node.internal.config.NodeDirectory;
-import io.swarm4j.security.Certificates;
-import io.swarm4j.security.NodeCredentials;
-import io.swarm4j.security.Trust;
+import io.swarm4j.security.internal.Certificates;
+import io.swarm4j.security.internal.NodeCredentials;
+import io.swarm4j.security.internal.Trust;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.swarm4j.node.internal.pki;
 
-import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.dispatcher.internal.Manager;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;

@@ -1,13 +1,13 @@
 package io.swarm4j.node.internal.pki;
 
-import io.swarm4j.agent.BlockingWork;
+import io.swarm4j.agent.internal.BlockingWork;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.security.CertificateIssuer;
-import io.swarm4j.security.Certificates;
 import io.swarm4j.security.NodeIdentity;
-import io.swarm4j.security.Trust;
+import io.swarm4j.security.internal.Certificates;
+import io.swarm4j.security.internal.Trust;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.Failures;
 import java.security.cert.X509Certificate;

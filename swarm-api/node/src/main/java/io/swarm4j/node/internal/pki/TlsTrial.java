@@ -2,7 +2,7 @@ package io.swarm4j.node.internal.pki;
 
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.raft.internal.ratis.TlsProvider;
-import io.swarm4j.security.NodeCredentials;
+import io.swarm4j.security.internal.NodeCredentials;
 import java.nio.ByteBuffer;
 import java.security.Security;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.pki.OwnCredentials;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
 import io.swarm4j.raft.internal.ratis.RatisInternals;
-import io.swarm4j.security.NodeCredentials;
+import io.swarm4j.security.internal.NodeCredentials;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.swarm4j.node.internal.rpc;
 
-import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.dispatcher.internal.Manager;
 import io.swarm4j.model.UnavailableException;
 import java.util.ArrayList;
 import java.util.List;

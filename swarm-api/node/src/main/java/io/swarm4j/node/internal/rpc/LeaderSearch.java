@@ -1,6 +1,6 @@
 package io.swarm4j.node.internal.rpc;
 
-import io.swarm4j.agent.protocol.ToManager;
+import io.swarm4j.agent.internal.protocol.ToManager;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import java.util.HashMap;

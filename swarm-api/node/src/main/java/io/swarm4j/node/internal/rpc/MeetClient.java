@@ -13,7 +13,7 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.FromMember;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Greeting;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Reply;
 import io.swarm4j.node.internal.rpc.NodeProtocol.ToMember;
-import io.swarm4j.security.NodeCredentials;
+import io.swarm4j.security.internal.NodeCredentials;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.swarm4j.node.internal.rpc;
 
-import io.swarm4j.agent.protocol.ToManager;
+import io.swarm4j.agent.internal.protocol.ToManager;
 import io.swarm4j.event.AuditReport;
-import io.swarm4j.internal.Guests;
+import io.swarm4j.internal.services.Guests;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.AddressTexts;
 import io.swarm4j.node.internal.config.HostPort;

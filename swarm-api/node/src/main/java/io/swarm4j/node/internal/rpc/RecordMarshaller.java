@@ -1,7 +1,7 @@
 package io.swarm4j.node.internal.rpc;
 
 import io.swarm4j.model.SwarmException;
-import io.swarm4j.store.codec.RecordCodec;
+import io.swarm4j.store.internal.codec.RecordCodec;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,9 +1,9 @@
 package io.swarm4j.node.internal.rpc;
 
 import io.swarm4j.agent.internal.ReplicatedLink;
-import io.swarm4j.agent.protocol.Managers;
-import io.swarm4j.agent.protocol.ToManager;
-import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.agent.internal.protocol.Managers;
+import io.swarm4j.agent.internal.protocol.ToManager;
+import io.swarm4j.agent.internal.protocol.ToNode;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;

@@ -1,8 +1,8 @@
 package io.swarm4j.node.internal.rpc;
 
 import io.swarm4j.model.FeatureLevel;
-import io.swarm4j.store.codec.FeatureLevelException;
-import io.swarm4j.store.codec.RecordCodec;
+import io.swarm4j.store.internal.codec.FeatureLevelException;
+import io.swarm4j.store.internal.codec.RecordCodec;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

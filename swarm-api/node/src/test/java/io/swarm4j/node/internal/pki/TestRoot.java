@@ -1,6 +1,6 @@
 package io.swarm4j.node.internal.pki;
 
-import io.swarm4j.security.Certificates;
+import io.swarm4j.security.internal.Certificates;
 import io.swarm4j.security.internal.PrivateKeys;
 import java.io.IOException;
 import java.math.BigInteger;

@@ -8,7 +8,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
 import io.swarm4j.node.internal.rpc.NodeProtocol.LeaveRequest;
-import io.swarm4j.store.LogEntry;
+import io.swarm4j.store.internal.LogEntry;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.VirtualTime;

@@ -2,13 +2,13 @@ package io.swarm4j.node.internal.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.dispatcher.EndpointGate;
-import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.dispatcher.internal.EndpointGate;
+import io.swarm4j.dispatcher.internal.Manager;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.store.Log;
-import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.State;
-import io.swarm4j.store.Store;
+import io.swarm4j.store.internal.Log;
+import io.swarm4j.store.internal.LogEntry;
+import io.swarm4j.store.internal.Store;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
 import io.swarm4j.write.internal.ReadBarrier;

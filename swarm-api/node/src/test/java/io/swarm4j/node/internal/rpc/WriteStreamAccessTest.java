@@ -14,7 +14,7 @@ import io.swarm4j.node.internal.pki.SwarmAuthority;
 import io.swarm4j.node.internal.rpc.NodeProtocol.BatchedWrite;
 import io.swarm4j.node.internal.rpc.NodeProtocol.WriteBatch;
 import io.swarm4j.node.internal.rpc.NodeProtocol.WriteReplies;
-import io.swarm4j.security.NodeCredentials;
+import io.swarm4j.security.internal.NodeCredentials;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
 import java.nio.file.Path;

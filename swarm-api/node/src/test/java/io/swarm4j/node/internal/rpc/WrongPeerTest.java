@@ -2,7 +2,7 @@ package io.swarm4j.node.internal.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.agent.protocol.ToManager;
+import io.swarm4j.agent.internal.protocol.ToManager;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
@@ -20,8 +20,8 @@ import io.swarm4j.node.internal.rpc.ManagerClient.Refusal;
 import io.swarm4j.node.internal.rpc.NodeProtocol.AuditRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.WriteRequest;
 import io.swarm4j.raft.internal.ratis.TlsProvider;
-import io.swarm4j.security.NodeCredentials;
-import io.swarm4j.store.LogEntry;
+import io.swarm4j.security.internal.NodeCredentials;
+import io.swarm4j.store.internal.LogEntry;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.Failures;

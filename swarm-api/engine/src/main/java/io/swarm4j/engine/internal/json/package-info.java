@@ -1,0 +1,12 @@
+/**
+ * Converts between the JSON of the Docker Engine API and the swarm's model, using Jackson trees.
+ *
+ * <p>Start with {@link io.swarm4j.engine.internal.json.ServiceSpecJson} for a typical conversion, and with
+ * {@link io.swarm4j.engine.internal.json.Fields} for the parsing of requests.
+ */
+@Internal
+@NullMarked
+package io.swarm4j.engine.internal.json;
+
+import io.swarm4j.model.Internal;
+import org.jspecify.annotations.NullMarked;

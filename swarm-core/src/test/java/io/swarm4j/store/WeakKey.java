@@ -1,9 +1,0 @@
-package io.swarm4j.store;
-
-/** A key whose hash code is chosen by the test, to force full or partial collisions. */
-record WeakKey(int hash, int id) {
-  @Override
-  public int hashCode() {
-    return hash;
-  }
-}

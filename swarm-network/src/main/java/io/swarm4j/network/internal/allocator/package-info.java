@@ -1,0 +1,12 @@
+/**
+ * The leader's allocator, which assigns subnets to networks, published ports and virtual addresses
+ * to services, and addresses to tasks.
+ *
+ * <p>Start reading at {@link io.swarm4j.network.internal.allocator.Allocator}.
+ */
+@Internal
+@NullMarked
+package io.swarm4j.network.internal.allocator;
+
+import io.swarm4j.model.Internal;
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,11 @@
+/**
+ * The allocation of published ports to services, and the detection of port conflicts.
+ *
+ * <p>Start reading at {@link io.swarm4j.network.internal.ports.PortAllocator}.
+ */
+@Internal
+@NullMarked
+package io.swarm4j.network.internal.ports;
+
+import io.swarm4j.model.Internal;
+import org.jspecify.annotations.NullMarked;
