@@ -70,7 +70,7 @@
     <hikaricp.version>7.1.0</hikaricp.version>
     <postgresql.version>42.7.15</postgresql.version>
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot4.version>4.0.10</spring-boot4.version>
+    <spring-boot4.version>4.2.1</spring-boot4.version>
     <spring-web.version>6.2.19</spring-web.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>

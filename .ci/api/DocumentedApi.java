@@ -40,18 +40,13 @@ import java.util.zip.ZipOutputStream;
  * <p>A type is documented if a sample project or code in the README or the manual names it, or if a
  * framework finds it through {@code META-INF}. The API also has the nested types of a documented
  * type, and all types that its public and protected signatures need. Types in {@code internal}
- * packages, deprecated types and types that are marked {@code @Internal} do not belong to the API.
+ * packages and deprecated types do not belong to the API.
  *
  * <p>The arguments are the release's sources, a folder with its compiled classes, and the jar to
  * write. The program prints each type of the API with the reason why it belongs there.
  */
 final class DocumentedApi {
-  /**
-   * The types that are no API, although a page names them or a signature leads to them. These are
-   * the Raft log without a node, and the hooks for the simulator's own tests.
-   */
-  private static final Pattern LEFT_OUT =
-      Pattern.compile("io/swarm4j/(raft/(?!RecoveryPlan).*|sim/SimulatedParts.*)");
+
 
   /**
    * The types that programs need although the rules miss them, such as unchecked exceptions and the
@@ -169,18 +164,13 @@ final class DocumentedApi {
     return type != null
         && isVisible(type)
         && !isDeprecated(type)
-        && (!isMarkedInternal(name) || ALSO_NEEDED.contains(name))
+        
         && !INTERNAL_PACKAGE.matcher(name).matches()
-        && !LEFT_OUT.matcher(name).matches()
+        
         && (!name.contains("$") || mayBeApi(name.substring(0, name.lastIndexOf('$'))));
   }
 
-  private boolean isMarkedInternal(String name) {
-    return Stream.of(name, name.replaceFirst("[^/]*$", "package-info"))
-        .flatMap(each -> Stream.ofNullable(classes.get(each)))
-        .flatMap(DocumentedApi::annotations)
-        .anyMatch(annotation -> annotation.className().equalsString("Lio/swarm4j/model/Internal;"));
-  }
+
 
   private static Stream<Annotation> annotations(ClassModel type) {
     return Stream.concat(

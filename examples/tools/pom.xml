@@ -34,6 +34,13 @@
       <artifactId>logback-classic</artifactId>
       <scope>compile</scope>
     </dependency>
+    <!-- The simulator's scenarios, and the check of linearizability. -->
+    <dependency>
+      <groupId>io.swarm4j</groupId>
+      <artifactId>swarm-embedded</artifactId>
+      <type>test-jar</type>
+      <scope>compile</scope>
+    </dependency>
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>

@@ -1,7 +1,6 @@
 package io.swarm4j.examples;
 
 import io.swarm4j.examples.apps.SampleImages;
-import io.swarm4j.examples.tools.Simulate;
 import io.swarm4j.server.internal.CommandLineRunner;
 import io.swarm4j.server.internal.NodeCommand;
 import picocli.CommandLine;
@@ -22,7 +21,7 @@ import picocli.CommandLine.Option;
       "  soak              Keeps a swarm busy for a long time, and looks for leaks.",
       "  compare           Compares the answers of a node with those of Docker."
     },
-    subcommands = {Quickstart.class, Up.class, Simulate.class, CommandLine.HelpCommand.class})
+    subcommands = {Quickstart.class, Up.class, CommandLine.HelpCommand.class})
 public final class Main implements Runnable {
 
   private final CommandLine commandLine =

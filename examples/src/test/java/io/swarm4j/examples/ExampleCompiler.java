@@ -43,7 +43,7 @@ final class ExampleCompiler {
   private static final String IMPORTS =
       Stream.of(
               "io.swarm4j.* io.swarm4j.agent.* io.swarm4j.agent.jvm.* io.swarm4j.compose.*",
-              "io.swarm4j.dashboard.* io.swarm4j.docker.* io.swarm4j.engine.* io.swarm4j.event.*",
+              "io.swarm4j.docker.* io.swarm4j.engine.* io.swarm4j.event.*",
               "io.swarm4j.jackson.* io.swarm4j.junit.* io.swarm4j.micrometer.* io.swarm4j.model.*",
               "io.swarm4j.node.* io.swarm4j.process.* io.swarm4j.security.* io.swarm4j.sim.*",
               "io.swarm4j.spring.* io.swarm4j.store.View io.swarm4j.stream.* io.swarm4j.time.*",

@@ -143,10 +143,7 @@ class ManualTest {
       assertThat(files.stream().filter(file -> file.endsWith(source)))
           .as("the source of %s", type)
           .singleElement()
-          .satisfies(file ->
-              assertThat(Files.readString(file))
-                  .contains("\npublic ")
-                  .doesNotContain("\n@Internal"));
+          .satisfies(file -> assertThat(Files.readString(file)).contains("\npublic "));
     }
   }
 

@@ -7,18 +7,13 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.sim.FaultScript;
-import io.swarm4j.sim.SimulatedBackend;
 import io.swarm4j.sim.SimulatedCluster;
-import io.swarm4j.sim.SimulatedEngine;
 import io.swarm4j.sim.SimulatedImage;
 import io.swarm4j.sim.SimulatedNetwork;
 import io.swarm4j.sim.SimulationOptions;
 import io.swarm4j.sim.Trace;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Consumer;
 
 /**
  * A deterministic simulation of a whole swarm, for tests. It runs the real managers against a
@@ -47,10 +42,9 @@ public final class SimulatedSwarm implements AutoCloseable {
   private final SimulatedCluster cluster;
   private final Swarm swarm;
 
-  private SimulatedSwarm(
-      SimulatedCluster cluster, List<Admission> admission, PlacementOptions placement) {
+  private SimulatedSwarm(SimulatedCluster cluster) {
     this.cluster = cluster;
-    this.swarm = new Swarm(SimulatedBackend.host(cluster, admission, placement));
+    this.swarm = cluster.newSwarm();
   }
 
   /** {@return a new builder, which by default creates a swarm with one manager and no workers} */
@@ -182,10 +176,7 @@ public final class SimulatedSwarm implements AutoCloseable {
 
   /** Configures and starts a {@link SimulatedSwarm}. A builder is not thread-safe. */
   public static final class Builder {
-    private final List<Consumer<SimulationOptions.Builder>> settings = new ArrayList<>();
-    private final List<Admission> admission = new ArrayList<>();
-
-    private PlacementOptions placement = PlacementOptions.DEFAULT;
+    private final SimulationOptions.Builder settings = SimulationOptions.builder();
 
     private Builder() {}
 
@@ -196,7 +187,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      * @return this builder
      */
     public Builder seed(long seed) {
-      settings.add(options -> options.seed(seed));
+      settings.seed(seed);
       return this;
     }
 
@@ -208,7 +199,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      * @return this builder
      */
     public Builder managers(int count) {
-      settings.add(options -> options.managers(count));
+      settings.managers(count);
       return this;
     }
 
@@ -219,7 +210,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      * @return this builder
      */
     public Builder workers(int count) {
-      settings.add(options -> options.workers(count));
+      settings.workers(count);
       return this;
     }
 
@@ -231,7 +222,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      * @return this builder
      */
     public Builder cluster(ClusterSpec spec) {
-      settings.add(options -> options.cluster(spec));
+      settings.cluster(spec);
       return this;
     }
 
@@ -244,7 +235,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      * @return this builder
      */
     public Builder image(String image, SimulatedImage behaviour) {
-      settings.add(options -> options.image(image, behaviour));
+      settings.image(image, behaviour);
       return this;
     }
 
@@ -256,7 +247,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      * @return this builder
      */
     public Builder nodeResources(Resources resources) {
-      settings.add(options -> options.nodeResources(resources));
+      settings.nodeResources(resources);
       return this;
     }
 
@@ -269,7 +260,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      * @since 0.7.0
      */
     public Builder placement(PlacementOptions options) {
-      placement = Objects.requireNonNull(options, "options");
+      settings.placement(options);
       return this;
     }
 
@@ -282,7 +273,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      * @since 0.3.0
      */
     public Builder admission(Admission link) {
-      admission.add(Objects.requireNonNull(link, "link"));
+      settings.admission(link);
       return this;
     }
 
@@ -294,7 +285,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      * @return this builder
      */
     public Builder keptTrace(int lines) {
-      settings.add(options -> options.keptTrace(lines));
+      settings.keptTrace(lines);
       return this;
     }
 
@@ -306,9 +297,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      *     negative
      */
     public SimulatedSwarm start() {
-      SimulationOptions.Builder options = SimulationOptions.of(new SimulatedEngine(placement));
-      settings.forEach(setting -> setting.accept(options));
-      return new SimulatedSwarm(SimulatedCluster.start(options.build()), admission, placement);
+      return new SimulatedSwarm(SimulatedCluster.start(settings.build()));
     }
   }
 }

@@ -38,7 +38,7 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.orchestrator.internal.Reconciler;
-import io.swarm4j.sim.SimulatedEngine;
+import io.swarm4j.sim.ScenarioEngine;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -86,7 +86,7 @@ public final class LaggingFollower implements AutoCloseable {
 
   private final Time time;
   private final List<Admission> hooks;
-  private final SimulatedEngine engine = new SimulatedEngine();
+  private final ScenarioEngine engine = new ScenarioEngine();
   private final List<AutoCloseable> resources = new ArrayList<>();
   private final List<String> authors = new CopyOnWriteArrayList<>();
   private final ArrayDeque<LogEntry> backlog = new ArrayDeque<>();

@@ -11,7 +11,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.sim.SimulatedCluster;
-import io.swarm4j.sim.SimulatedEngine;
 import io.swarm4j.sim.SimulatedImage;
 import io.swarm4j.sim.SimulationOptions;
 import io.swarm4j.sim.Users;
@@ -199,7 +198,7 @@ class PriorityTest {
             spec.task().withContainer(spec.task().container().withStopGracePeriod(WHILE)));
     try (SimulatedCluster cluster =
         SimulatedCluster.start(
-            SimulationOptions.of(new SimulatedEngine())
+            SimulationOptions.builder()
                 .workers(2)
                 .nodeResources(Resources.of(cpus, 0))
                 .image("batch", slow)

@@ -17,7 +17,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.sim.SimulatedCluster;
-import io.swarm4j.sim.SimulatedEngine;
 import io.swarm4j.sim.SimulatedImage;
 import io.swarm4j.sim.SimulationOptions;
 import io.swarm4j.sim.Users;
@@ -257,8 +256,7 @@ class RebalanceTest {
   void newLeaderContinuesMovesInProgress() {
     SimulatedImage slow = SimulatedImage.builder().prepareDelay(Duration.ofSeconds(20)).build();
     try (SimulatedCluster cluster =
-        SimulatedCluster.start(
-            SimulationOptions.of(new SimulatedEngine()).workers(2).image("web", slow).build())) {
+        SimulatedCluster.start(SimulationOptions.builder().workers(2).image("web", slow).build())) {
       Users.node(cluster, "m1", spec -> spec.withAvailability(Availability.DRAIN));
       Users.node(cluster, "w2", spec -> spec.withAvailability(Availability.PAUSE));
       Users.create(cluster, ServiceSpec.of("web", "web").withReplicas(2));

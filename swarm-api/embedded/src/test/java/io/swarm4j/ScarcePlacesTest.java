@@ -19,7 +19,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.sim.SimulatedCluster;
-import io.swarm4j.sim.SimulatedEngine;
 import io.swarm4j.sim.SimulatedImage;
 import io.swarm4j.sim.SimulationOptions;
 import io.swarm4j.sim.Users;
@@ -41,7 +40,7 @@ class ScarcePlacesTest {
 
   private final SimulatedCluster cluster =
       SimulatedCluster.start(
-          SimulationOptions.of(new SimulatedEngine())
+          SimulationOptions.builder()
               .workers(2)
               .image("stubborn", SimulatedImage.builder().ignoresStop(true).build())
               .build());

@@ -184,7 +184,7 @@ class UsageTest {
     Usage last = swarm.usage().total();
 
     sim.cluster().powerOff(leader, false);
-    assertThat(sim.cluster().await(() -> sim.cluster().leader() != null, LIMIT)).isTrue();
+    assertThat(sim.cluster().await(() -> sim.cluster().leaderName() != null, LIMIT)).isTrue();
     sim.pass(Duration.ofMillis(100));
 
     assertThat(swarm.usage().total()).isEqualTo(new Usage(last.cpu(), 0, 0, 0, 1));

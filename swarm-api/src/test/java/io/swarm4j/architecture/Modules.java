@@ -25,7 +25,7 @@ final class Modules {
           "stream",
           "text",
           "volume",
-          "sim");
+          "os");
   static final String[] SCHEDULER = packages("scheduler");
   static final String[] NETWORK = packages("network");
   static final String[] RAFT = packages("raft");
@@ -42,7 +42,7 @@ final class Modules {
                       "process",
                       "programs",
                       "images",
-                      "dashboard",
+                      "sim",
                       "jackson",
                       "junit",
                       "micrometer",

@@ -27,8 +27,10 @@ import io.swarm4j.model.TaskStatus;
 import io.swarm4j.store.internal.Confinement;
 import io.swarm4j.store.internal.RecordKind;
 import io.swarm4j.store.internal.codec.RecordCodec;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** The architecture rules that ArchUnit can check on the compiled classes. */
@@ -158,6 +160,29 @@ final class Rules {
         .because("see the packages of the Docker module in docs/contributors/architecture.md");
   }
 
+  /**
+   * Requires that each of the given packages of swarm-embedded uses only those before it, and that
+   * the list has every internal package. All of them may use the API in {@code io.swarm4j}.
+   */
+  static ArchRule embeddedPackagesHaveTheOrder(String... order) {
+    String[] names = Stream.of(order).map(name -> "io.swarm4j." + name).toArray(String[]::new);
+    CompositeArchRule all =
+        CompositeArchRule.of(
+            classes()
+                .that()
+                .resideInAPackage("io.swarm4j.internal..")
+                .should()
+                .resideInAnyPackage(names));
+    for (int i = 0; i + 1 < names.length; i++) {
+      all =
+          all.and(
+              packagesDoNotUse(
+                  new String[] {names[i]}, Arrays.copyOfRange(names, i + 1, names.length)));
+    }
+    return all.because(
+        "see the packages of the embedded module in docs/contributors/architecture.md");
+  }
+
   static ArchRule timeThreadsAndChanceComeFromOnePackage() {
     return classes()
         .that()
@@ -204,7 +229,7 @@ final class Rules {
   static ArchRule storedTypesAreWrittenDown() {
     return noClasses()
         .that()
-        .resideOutsideOfPackage("io.swarm4j.store.codec")
+        .resideOutsideOfPackage("io.swarm4j.store.internal.codec")
         .and()
         .haveNameNotMatching(
             ".*\\.(Encoded|DurableLog|SealedState|Chunk|Batch|RecordMarshaller|FeatureGate|Versions|Declaration|WorkerDeclarations|Fingerprint|EntrySize)(\\$.*)?")

@@ -8,20 +8,13 @@ import java.util.SortedSet;
  * Describes a type that users' programs can refer to.
  *
  * @param name the binary name
- * @param isMarkedInternal whether the type, an enclosing type or its package is annotated with
- *     {@code @Internal}
  * @param cases the enum constants, permitted subtypes or record components, which an exhaustive
  *     switch or a pattern must name
  * @param members the public and protected fields, constructors and methods
  * @param exposures the members and supertypes that refer to a type in an {@code internal} package
  */
 record PublicType(
-    String name,
-    Kind kind,
-    boolean isMarkedInternal,
-    List<String> cases,
-    SortedSet<String> members,
-    Set<String> exposures) {
+    String name, Kind kind, List<String> cases, SortedSet<String> members, Set<String> exposures) {
 
   enum Kind {
     ENUM,

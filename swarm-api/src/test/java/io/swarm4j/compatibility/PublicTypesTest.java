@@ -48,7 +48,7 @@ class PublicTypesTest {
     for (PublicType type : rules.current().values()) {
       String kind =
           type.kind() == Kind.OTHER ? "" : " " + type.kind().name().toLowerCase(Locale.ROOT);
-      lines.add(type.name() + kind + (type.isMarkedInternal() ? " @Internal" : ""));
+      lines.add(type.name() + kind);
       if (type.kind() != Kind.GENERATED) { // A generated builder's members follow from its record.
         type.members().forEach(member -> lines.add("  " + member));
       }
@@ -102,7 +102,6 @@ class PublicTypesTest {
     for (String name : rules.openNames()) {
       assertThat(
               rules.current().values().stream()
-                  .filter(type -> !type.isMarkedInternal())
                   .flatMap(type ->
                       type.shortName().equals(name)
                           ? Stream.of(type.name())

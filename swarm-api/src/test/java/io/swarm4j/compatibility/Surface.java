@@ -27,7 +27,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import org.objectweb.asm.AnnotationVisitor;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.FieldVisitor;
@@ -86,7 +85,6 @@ final class Surface {
             new PublicType(
                 each.name,
                 isGenerated(each) ? Kind.GENERATED : each.kind,
-                isMarkedInternal(each),
                 each.cases,
                 each.members,
                 each.exposures));
@@ -138,14 +136,6 @@ final class Surface {
     return (access & (ACC_PUBLIC | ACC_PROTECTED)) != 0 && (access & ACC_SYNTHETIC) == 0;
   }
 
-  private boolean isMarkedInternal(ClassFile type) {
-    ClassFile outer = classes.get(type.outer);
-    ClassFile info = classes.get(type.name.replaceFirst("[^.]*$", "package-info"));
-    return type.isMarkedInternal
-        || (outer != null && isMarkedInternal(outer))
-        || (info != null && info.isMarkedInternal);
-  }
-
   /**
    * Checks whether a type belongs to a generated builder, which is recognized by its nested
    * interface {@code With}.
@@ -164,7 +154,6 @@ final class Surface {
     String outer = "";
     Kind kind = Kind.OTHER;
     int access;
-    boolean isMarkedInternal;
 
     ClassFile() {
       super(Opcodes.ASM9);
@@ -193,12 +182,6 @@ final class Surface {
         access = around == null ? 0 : flags;
         outer = around == null ? "" : around.replace('/', '.');
       }
-    }
-
-    @Override
-    public AnnotationVisitor visitAnnotation(String descriptor, boolean visible) {
-      isMarkedInternal |= descriptor.equals("Lio/swarm4j/model/Internal;");
-      return null;
     }
 
     @Override
@@ -243,7 +226,8 @@ final class Surface {
     }
 
     private void addMember(int flags, String member, String signature) {
-      if (isVisible(flags) && !OF_OBJECT.contains(member)) {
+      boolean isOfSubclasses = (flags & ACC_PROTECTED) != 0 && (access & Opcodes.ACC_FINAL) != 0;
+      if (isVisible(flags) && !isOfSubclasses && !OF_OBJECT.contains(member)) {
         members.add(member);
         noteExposure(member, signature);
       }

@@ -74,7 +74,6 @@ class SurfaceRulesTest {
         new PublicType(
             type.name(),
             type.kind(),
-            type.isMarkedInternal(),
             without(type.cases(), part),
             new TreeSet<>(without(type.members(), part)),
             Set.copyOf(without(type.exposures(), part))));

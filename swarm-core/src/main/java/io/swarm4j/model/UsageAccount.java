@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param connections the number of client connections
  * @since 0.3.0
  */
-@Internal
 public record UsageAccount(
     UsageAccountId id,
     Meta meta,

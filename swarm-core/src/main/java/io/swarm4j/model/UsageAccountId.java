@@ -8,7 +8,6 @@ package io.swarm4j.model;
  * @param lo the lower 64 bits
  * @since 0.3.0
  */
-@Internal
 public record UsageAccountId(long hi, long lo) implements Id {
 
   /** The id of the usage account of the default scope, which has no id of its own. */

@@ -1,6 +1,5 @@
 package io.swarm4j.store;
 
-import io.swarm4j.model.Internal;
 import java.time.Instant;
 import java.util.List;
 
@@ -15,7 +14,6 @@ import java.util.List;
  * @param before the state before the commit
  * @param after the state after the commit
  */
-@Internal
 public record Commit(
     long revision,
     Instant at,

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Creates random faults for simulated swarms. */
-public final class RandomFaults {
+final class RandomFaults {
   private RandomFaults() {}
 
   /**

@@ -9,7 +9,7 @@ import java.time.Duration;
  * Describes the application that the members of a simulated cluster run. The application declares
  * singletons, shards and jobs in its code.
  */
-public interface SimulatedApplication {
+interface SimulatedApplication {
   /** The image of the application's scheduled job, without a tag. */
   String JOB_IMAGE = "swarm4j/worker/report";
 

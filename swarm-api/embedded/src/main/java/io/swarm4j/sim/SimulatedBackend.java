@@ -15,7 +15,6 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.os.internal.Closeables;
-import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Transaction;
@@ -25,7 +24,6 @@ import io.swarm4j.time.Ids;
 import io.swarm4j.time.Loop;
 import io.swarm4j.write.internal.RequestContext;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,7 +39,7 @@ import java.util.function.Predicate;
  * backend closes the cluster. This class is not thread-safe, and may only be used by the thread
  * that drives the simulation.
  */
-public final class SimulatedBackend implements StateAccess, NodeAccess {
+final class SimulatedBackend implements StateAccess, NodeAccess {
   private final SimulatedCluster cluster;
   private final Loop watchLoop;
   private final FailoverWatches watches = new FailoverWatches();
@@ -50,13 +48,12 @@ public final class SimulatedBackend implements StateAccess, NodeAccess {
    * Returns the backend of the public API for a running simulated cluster. Closing the backend
    * closes the cluster.
    */
-  public static Host host(
-      SimulatedCluster cluster, List<io.swarm4j.Admission> admission, PlacementOptions placement) {
+  static Host host(SimulatedCluster cluster) {
     SimulatedBackend backend = new SimulatedBackend(cluster);
     SwarmOptions options =
         SwarmOptions.named("simulated", cluster.time())
-            .admission(admission)
-            .placement(placement)
+            .admission(cluster.options().admission())
+            .placement(cluster.options().placement())
             .startTimeout(Duration.ofMinutes(1))
             .build();
     return new Host(options, backend.watchLoop, backend, backend, NetworkAccess.NONE);

@@ -1,8 +1,10 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.Swarm;
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.dispatcher.internal.Manager;
 import io.swarm4j.dispatcher.internal.Orphans;
+import io.swarm4j.internal.host.SwarmInternals;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Meta;
@@ -103,6 +105,16 @@ public final class SimulatedCluster implements AutoCloseable {
     SimulatedCluster cluster = create(options);
     cluster.open();
     return cluster;
+  }
+
+  /**
+   * Returns the Java API of this swarm. Closing it closes this cluster. Most tests use {@code
+   * SimulatedSwarm}, which calls this method.
+   *
+   * @since 0.13.0
+   */
+  public Swarm newSwarm() {
+    return SwarmInternals.swarmOn(SimulatedBackend.host(this));
   }
 
   /** Creates a swarm without starting it. */
@@ -223,7 +235,7 @@ public final class SimulatedCluster implements AutoCloseable {
    * Returns the manager that is the leader, or null if there is no leader or the elected manager
    * has not yet taken over.
    */
-  public @Nullable Manager leader() {
+  @Nullable Manager leader() {
     String name = consensus.leader();
     Manager manager = name == null ? null : machine(name).manager;
     return manager != null && manager.isLeading() ? manager : null;
@@ -273,7 +285,7 @@ public final class SimulatedCluster implements AutoCloseable {
    *
    * @throws UnavailableException if no manager is running
    */
-  public Manager anyManager() {
+  Manager anyManager() {
     Manager leader = leader();
     if (leader != null) {
       return leader;

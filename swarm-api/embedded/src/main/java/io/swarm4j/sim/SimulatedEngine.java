@@ -35,7 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Supplies the simulator with the production reconcilers and admission rules. */
-public class SimulatedEngine implements SimulatedParts, SimulatedApplication {
+class SimulatedEngine implements SimulatedParts, SimulatedApplication {
 
   /**
    * The subnet of the simulated ingress network. It has room for a million tasks and does not
@@ -45,11 +45,11 @@ public class SimulatedEngine implements SimulatedParts, SimulatedApplication {
 
   private final PlacementOptions placement;
 
-  public SimulatedEngine() {
+  SimulatedEngine() {
     this(PlacementOptions.DEFAULT);
   }
 
-  public SimulatedEngine(PlacementOptions placement) {
+  SimulatedEngine(PlacementOptions placement) {
     this.placement = placement;
   }
 

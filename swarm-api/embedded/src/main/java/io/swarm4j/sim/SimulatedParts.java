@@ -18,7 +18,7 @@ import java.util.List;
  * Supplies a simulated swarm with its reconcilers. Tests can also override its methods to observe
  * these components or to inject defects.
  */
-public interface SimulatedParts {
+interface SimulatedParts {
 
   /**
    * Creates the reconcilers of one manager, in the order in which they run after the dispatcher.

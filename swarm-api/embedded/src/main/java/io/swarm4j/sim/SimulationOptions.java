@@ -1,12 +1,17 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.Admission;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Resources;
+import io.swarm4j.scheduler.PlacementOptions;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of a simulated swarm, including its size, its images and its seed. Instances
@@ -19,6 +24,8 @@ public final class SimulationOptions {
   private static final int DEFAULT_KEPT_TRACE = 200;
 
   private final SimulatedParts parts;
+  private final PlacementOptions placement;
+  private final List<Admission> admission;
   private final long seed;
   private final int managers;
   private final int workers;
@@ -30,7 +37,9 @@ public final class SimulationOptions {
   private final boolean supervised;
 
   private SimulationOptions(Builder from) {
-    this.parts = from.parts;
+    this.placement = from.placement;
+    this.admission = List.copyOf(from.admission);
+    this.parts = from.parts == null ? new SimulatedEngine(placement) : from.parts;
     this.seed = from.seed;
     this.managers = from.managers;
     this.workers = from.workers;
@@ -43,12 +52,25 @@ public final class SimulationOptions {
   }
 
   /** Returns a builder for a swarm that by default has one manager, no workers and seed 1. */
-  public static Builder of(SimulatedParts parts) {
+  public static Builder builder() {
+    return new Builder(null);
+  }
+
+  /** Returns a builder for a swarm whose parts a test observes or disturbs. */
+  static Builder of(SimulatedParts parts) {
     return new Builder(parts);
   }
 
   SimulatedParts parts() {
     return parts;
+  }
+
+  PlacementOptions placement() {
+    return placement;
+  }
+
+  List<Admission> admission() {
+    return admission;
   }
 
   /** Returns the seed that determines all random choices of the simulation. */
@@ -96,7 +118,9 @@ public final class SimulationOptions {
 
   /** Builds {@link SimulationOptions}. This class is not thread-safe. */
   public static final class Builder {
-    private final SimulatedParts parts;
+    private final @Nullable SimulatedParts parts;
+    private final List<Admission> admission = new ArrayList<>();
+    private PlacementOptions placement = PlacementOptions.DEFAULT;
     private long seed = 1;
     private int managers = 1;
     private int workers;
@@ -107,7 +131,7 @@ public final class SimulationOptions {
     private int keptTrace = DEFAULT_KEPT_TRACE;
     private boolean supervised = true;
 
-    private Builder(SimulatedParts parts) {
+    private Builder(@Nullable SimulatedParts parts) {
       this.parts = parts;
     }
 
@@ -150,6 +174,26 @@ public final class SimulationOptions {
     /** Sets the resources that each node reports. The default is 4 CPUs and 16 GiB of memory. */
     public Builder nodeResources(Resources resources) {
       nodeResources = resources;
+      return this;
+    }
+
+    /**
+     * Sets how tasks are placed. The default is {@link PlacementOptions#DEFAULT}.
+     *
+     * @since 0.13.0
+     */
+    public Builder placement(PlacementOptions options) {
+      placement = Objects.requireNonNull(options, "options");
+      return this;
+    }
+
+    /**
+     * Adds an admission hook for the calls of {@link SimulatedCluster#newSwarm}.
+     *
+     * @since 0.13.0
+     */
+    public Builder admission(Admission link) {
+      admission.add(Objects.requireNonNull(link, "link"));
       return this;
     }
 

@@ -35,7 +35,7 @@ class ClusterFormationTest {
   private void create(int size) {
     cluster =
         SimulatedCluster.start(
-            ClusterStory.swarm(SimulationOptions.of(new SimulatedEngine()).managers(size)).build());
+            ClusterStory.swarm(SimulationOptions.builder().managers(size)).build());
     members = cluster.members();
   }
 
@@ -174,10 +174,7 @@ class ClusterFormationTest {
   void theFencedTaskOfAReplacedNodeThatIsOnlyCutOffKeepsItsSlotUntilItHasEnded() {
     cluster =
         SimulatedCluster.start(
-            SimulationOptions.of(new SimulatedEngine())
-                .managers(3)
-                .cluster(ClusterSpec.DEFAULT)
-                .build());
+            SimulationOptions.builder().managers(3).cluster(ClusterSpec.DEFAULT).build());
     Users.create(
         cluster,
         ServiceSpec.of("billing", "app")

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DiskFaultsTest {
 
   private final SimulatedCluster cluster =
-      SimulatedCluster.start(SimulationOptions.of(new SimulatedEngine()).managers(3).build());
+      SimulatedCluster.start(SimulationOptions.builder().managers(3).build());
   private final String leader = cluster.leaderName();
 
   @AfterEach

@@ -62,7 +62,7 @@ class FailoverTest {
 
   private static SimulatedCluster start(long seed, int managers, @Nullable Duration failover) {
     return SimulatedCluster.start(
-        SimulationOptions.of(new SimulatedEngine())
+        SimulationOptions.builder()
             .managers(managers)
             .seed(seed)
             .cluster(ClusterSpec.DEFAULT.withFailover(failover).withRebalance(true))
@@ -122,7 +122,7 @@ class FailoverTest {
   void aShortHeartbeatPeriodCostsNoOtherMemberItsTasksWhenTheLeaderIsLost(Loss loss) {
     for (int seed = 0; seed < 10; seed++) {
       SimulationOptions options =
-          SimulationOptions.of(new SimulatedEngine())
+          SimulationOptions.builder()
               .managers(3)
               .seed(seed)
               .cluster(ClusterSpec.DEFAULT.withHeartbeatPeriod(ofSeconds(1)))

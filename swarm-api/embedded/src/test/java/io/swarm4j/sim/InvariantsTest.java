@@ -20,7 +20,7 @@ class InvariantsTest {
   @Test
   void aLiveSwarmIsCheckedAtEachChange() {
     SimulationOptions unsupervised =
-        SimulationOptions.of(new SimulatedEngine()).workers(2).supervised(false).build();
+        SimulationOptions.builder().workers(2).supervised(false).build();
     try (SimulatedCluster cluster = SimulatedCluster.start(unsupervised)) {
       List<String> breaches = new ArrayList<>();
       cluster
@@ -50,7 +50,7 @@ class InvariantsTest {
    */
   @Test
   void aNewVersionOfASecretReachesNoNodeThatWasNotAssignedTheTask() {
-    SimulationOptions options = SimulationOptions.of(new SimulatedEngine()).workers(2).build();
+    SimulationOptions options = SimulationOptions.builder().workers(2).build();
     try (SimulatedCluster cluster = SimulatedCluster.start(options)) {
       SecretReference hot = new SecretReference("token", FileTarget.of("token"), ChangePolicy.HOT);
       ServiceSpec web = ServiceSpec.of("web", "nginx").withMode(new ServiceMode.Global());

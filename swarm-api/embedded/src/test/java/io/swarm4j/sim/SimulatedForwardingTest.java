@@ -23,11 +23,7 @@ class SimulatedForwardingTest {
   private static SimulatedCluster start(long seed) {
     SimulatedCluster cluster =
         SimulatedCluster.start(
-            SimulationOptions.of(new SimulatedEngine())
-                .managers(3)
-                .seed(seed)
-                .keptTrace(10_000)
-                .build());
+            SimulationOptions.builder().managers(3).seed(seed).keptTrace(10_000).build());
     Users.create(cluster, ServiceSpec.of("web", "web:1").withReplicas(0));
     cluster.pass(Duration.ofSeconds(1));
     cluster.requests().useAllManagers();

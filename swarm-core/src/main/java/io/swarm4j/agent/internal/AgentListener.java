@@ -1,7 +1,6 @@
 package io.swarm4j.agent.internal;
 
 import io.swarm4j.agent.internal.protocol.Assignment;
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus;
@@ -13,7 +12,6 @@ import java.util.concurrent.CompletionStage;
  *
  * @since 0.2.0
  */
-@Internal
 public interface AgentListener {
   AgentListener NONE = new AgentListener() {};
 

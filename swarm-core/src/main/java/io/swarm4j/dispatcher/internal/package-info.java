@@ -2,9 +2,7 @@
  * Implements the managers' side of the node protocol: sessions, heartbeats, leases, task
  * assignments and status reports. Start with {@link io.swarm4j.dispatcher.internal.Dispatcher}.
  */
-@Internal
 @NullMarked
 package io.swarm4j.dispatcher.internal;
 
-import io.swarm4j.model.Internal;
 import org.jspecify.annotations.NullMarked;

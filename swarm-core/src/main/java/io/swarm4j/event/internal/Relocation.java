@@ -1,6 +1,5 @@
 package io.swarm4j.event.internal;
 
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Takeover;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param why the reason for the move, such as {@code node w1 is drained}
  * @since 0.2.0
  */
-@Internal
 public record Relocation(String task, String from, String to, String why) {
 
   /**

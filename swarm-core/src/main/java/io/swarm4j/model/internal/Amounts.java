@@ -1,13 +1,10 @@
 package io.swarm4j.model.internal;
 
-import io.swarm4j.model.Internal;
-
 /**
  * Formats amounts of memory and CPU for messages.
  *
  * @since 0.2.0
  */
-@Internal
 public final class Amounts {
   private static final String[] UNITS = {"bytes", "KiB", "MiB", "GiB", "TiB"};
   private static final double NANOS = 1e9;

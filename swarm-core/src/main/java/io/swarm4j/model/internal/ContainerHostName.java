@@ -1,14 +1,11 @@
 package io.swarm4j.model.internal;
 
-import io.swarm4j.model.Internal;
-
 /**
  * Derives the host name of a task's container. Runtimes and DNS servers share this class so that
  * they agree on the name.
  *
  * @since 0.2.0
  */
-@Internal
 public final class ContainerHostName {
   private static final int MAX_LENGTH = 63;
 

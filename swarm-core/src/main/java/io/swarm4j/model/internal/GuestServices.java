@@ -1,6 +1,5 @@
 package io.swarm4j.model.internal;
 
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Placement;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.2.0
  */
-@Internal
 public final class GuestServices {
   /**
    * The label that marks a guest service, which represents a standalone container. Its value is the

@@ -1,7 +1,6 @@
 package io.swarm4j.model.internal;
 
 import io.swarm4j.model.Check;
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.InvalidSpecException;
 import java.time.Duration;
 import java.util.Locale;
@@ -21,7 +20,6 @@ import java.util.regex.Pattern;
  *
  * @since 0.2.0
  */
-@Internal
 public final class LabelReader {
   private static final Pattern TIME = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
 

@@ -1,7 +1,6 @@
 package io.swarm4j.model.internal;
 
 import io.swarm4j.model.Fault;
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.internal.TemplateTree.Action;
 import io.swarm4j.model.internal.TemplateTree.Application;
@@ -103,7 +102,6 @@ public final class Template {
    *
    * @since 0.3.0
    */
-  @Internal
   public static final class Budget {
     /**
      * The maximum total number of characters to which the template placeholders of one task may

@@ -1,6 +1,5 @@
 package io.swarm4j.orchestrator.internal;
 
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * container's node even if the scheduler rejects that node, for example because it is drained. It
  * also removes the service when the node is removed.
  */
-@Internal
 public final class GuestTasks implements Reconciler {
 
   @Override

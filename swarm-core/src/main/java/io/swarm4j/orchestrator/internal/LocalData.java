@@ -1,9 +1,6 @@
 package io.swarm4j.orchestrator.internal;
 
-import io.swarm4j.model.Internal;
-
 /** Connects the orchestrator to the records of local volumes. */
-@Internal
 public final class LocalData {
   private LocalData() {}
 

@@ -1,7 +1,6 @@
 package io.swarm4j.orchestrator.internal;
 
 import io.swarm4j.model.Affinity;
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
@@ -36,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Tasks are stopped only if the waiting task then fits, and only as many as their services allow
  * to be missing. A tenant's task can preempt only tasks in its own scope.
  */
-@Internal
 public final class Preemption implements Reconciler {
   /** The interval at which preemption is attempted again for tasks that are still waiting. */
   private static final Duration PAUSE = Duration.ofSeconds(5);

@@ -1,6 +1,5 @@
 package io.swarm4j.orchestrator.internal;
 
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobSchedule.Concurrency;
 import io.swarm4j.model.JobSchedule.MissedRuns;
@@ -26,7 +25,6 @@ import java.util.stream.Collectors;
  *
  * <p>The methods return the job's new status, which the caller must store in the same transaction.
  */
-@Internal
 public record RunBacklog(JobCalendar calendar) {
   private static final int WINDOW = 100;
 

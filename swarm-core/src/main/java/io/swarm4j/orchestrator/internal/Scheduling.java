@@ -1,6 +1,5 @@
 package io.swarm4j.orchestrator.internal;
 
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.NodeId;
@@ -12,7 +11,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the scheduler of a control loop. */
-@Internal
 public final class Scheduling {
   static final Placements UNREGISTERED = new ConstraintsOnly();
 

@@ -1,7 +1,6 @@
 package io.swarm4j.orchestrator.internal;
 
 import io.swarm4j.model.Dependency;
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
@@ -36,7 +35,6 @@ import java.util.Set;
  * unavailable. A task is never stopped while its replacement would still have to wait for a service
  * that it depends on.
  */
-@Internal
 public final class Takeovers {
   /**
    * Orders tasks by the revision that created them. Timestamps only break ties, because the clocks

@@ -1,6 +1,5 @@
 package io.swarm4j.os.internal;
 
-import io.swarm4j.model.Internal;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.2.0
  */
-@Internal
 public final class FileErrors {
   private FileErrors() {}
 

@@ -1,6 +1,5 @@
 package io.swarm4j.os.internal;
 
-import io.swarm4j.model.Internal;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,7 +7,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /** Writes small files atomically and durably, with access for their owner only. */
-@Internal
 public final class SafeFile {
 
   private SafeFile() {}

@@ -1,7 +1,6 @@
 package io.swarm4j.store.internal;
 
 import io.swarm4j.model.Check;
-import io.swarm4j.model.Internal;
 import java.util.function.Supplier;
 
 /**
@@ -10,7 +9,6 @@ import java.util.function.Supplier;
  *
  * @since 0.2.0
  */
-@Internal
 public final class Actor {
   private static final int MAX_LENGTH = 128;
   private static final ScopedValue<String> CURRENT = ScopedValue.newInstance();

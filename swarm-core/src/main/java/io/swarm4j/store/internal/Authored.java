@@ -1,7 +1,6 @@
 package io.swarm4j.store.internal;
 
 import io.swarm4j.model.Id;
-import io.swarm4j.model.Internal;
 import java.util.List;
 
 /**
@@ -12,5 +11,4 @@ import java.util.List;
  * @param objects the ids of the objects that the request wrote
  * @since 0.2.0
  */
-@Internal
 public record Authored(String actor, List<Id> objects) {}

@@ -3,7 +3,6 @@ package io.swarm4j.store.internal;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Id;
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
@@ -44,7 +43,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.3.0
  */
-@Internal
 public final class Confinement {
   /** The visibility rule that hides nothing, so that the objects of all scopes are visible. */
   static final Confinement NONE = new Confinement(null, false);

@@ -3,7 +3,6 @@ package io.swarm4j.store.internal;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.FeatureLevel;
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.codec.FeatureLevelException;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.2.0
  */
-@Internal
 public final class FeatureGate {
   /**
    * Creates the {@link RecordCodec} lazily, on first use. The codec is needed only while a swarm

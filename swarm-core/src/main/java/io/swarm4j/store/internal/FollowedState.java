@@ -1,7 +1,6 @@
 package io.swarm4j.store.internal;
 
 import io.swarm4j.model.Id;
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.2.0
  */
-@Internal
 public final class FollowedState implements AutoCloseable {
   private final CommitRing feed = CommitRing.small();
   private volatile View view = View.EMPTY;

@@ -1,6 +1,5 @@
 package io.swarm4j.store.internal;
 
-import io.swarm4j.model.Internal;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.internal.history.Chronicle;
 import io.swarm4j.time.Loop;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.2.0
  */
-@Internal
 public final class HistoryPacker implements Consumer<Commit>, AutoCloseable {
   /**
    * Delay before the history is compacted. Most bursts of changes are over by then, so compaction

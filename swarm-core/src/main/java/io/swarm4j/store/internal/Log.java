@@ -1,6 +1,5 @@
 package io.swarm4j.store.internal;
 
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
@@ -15,7 +14,6 @@ import java.util.concurrent.CompletionStage;
  * Proposals are asynchronous, so a leader can have several in flight. Implementations are
  * thread-safe.
  */
-@Internal
 public interface Log extends AutoCloseable {
 
   /**

@@ -1,7 +1,6 @@
 package io.swarm4j.store.internal;
 
 import io.swarm4j.model.Id;
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.View;
 import java.time.Instant;
@@ -27,7 +26,6 @@ import java.util.List;
  * @param authors the users or clients that requested the changes. The list is empty for changes
  *     that the orchestrator made automatically, and in entries that version 0.1.0 wrote
  */
-@Internal
 public record LogEntry(
     long term,
     long revision,

@@ -1,6 +1,5 @@
 package io.swarm4j.store.internal;
 
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * guards. This class is thread-safe. A commit needs no disk or network, but the state does not
  * survive the process.
  */
-@Internal
 public final class MemoryLog implements Log {
   private static final int FULL_ENTRY = 4096;
 

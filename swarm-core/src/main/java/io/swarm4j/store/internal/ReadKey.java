@@ -87,7 +87,7 @@ public record ReadKey(
   }
 
   private List<?> all(State state) {
-    return ReadSet.access().list(state, StoredKind.valueOf(kind));
+    return StateReader.of(state).list(StoredKind.valueOf(kind));
   }
 
   /**

@@ -1,17 +1,9 @@
 package io.swarm4j.store.internal;
 
-import io.swarm4j.model.ServiceId;
-import io.swarm4j.model.SlotKey;
-import io.swarm4j.model.StoreObject;
-import io.swarm4j.model.Volume;
-import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
-import io.swarm4j.store.internal.queue.RequestTable;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,65 +21,15 @@ import org.jspecify.annotations.Nullable;
  * check for each read. This class is thread-safe.
  */
 public final class ReadSet {
-  private static volatile @Nullable Access access;
 
   private final Set<ReadKey> keys = new LinkedHashSet<>();
-
-  /**
-   * Lets the classes in this package call package-private methods of the store's views and
-   * transactions, which are in another package. Those methods therefore need not be public.
-   */
-  public interface Access {
-    View recording(View view, ReadSet reads);
-
-    /**
-     * Makes {@code tx} record its queries in {@code reads}, or stop recording if {@code reads} is
-     * null. Returns the previous read set of the transaction.
-     */
-    @Nullable ReadSet swap(Transaction tx, @Nullable ReadSet reads);
-
-    List<StoreObject> list(State state, StoredKind kind);
-
-    RequestTable requests(State state, String scope);
-
-    /** Returns the number of users' request ids in all scopes. */
-    int requestIds(State state);
-
-    Map<String, Integer> requestIdsByScope(State state);
-
-    List<Volume> volumesNamed(State state, String name);
-
-    List<Volume> volumesOf(State state, String service, @Nullable SlotKey slot);
-
-    List<ServiceId> mounting(State state, String name);
-
-    Iterable<ServiceId> users(State state, String scope, StoredKind kind, String reference);
-
-    Demand demand(State state);
-
-    long payloadBytes(State state);
-
-    int count(State state, StoredKind kind);
-  }
-
-  /**
-   * Registers the object through which this package calls package-private methods of the store. The
-   * store calls this method once, before it creates its first view of the state.
-   */
-  public static void grant(Access toStore) {
-    access = toStore;
-  }
-
-  public static Access access() {
-    return Objects.requireNonNull(access, "no state exists yet");
-  }
 
   /**
    * Returns a view that records its queries in this read set. The view has the same state as the
    * given view, and shows the objects of all scopes.
    */
   public View recording(View view) {
-    return access().recording(view, this);
+    return TableView.viewOf(TableView.inside(view).tables(), this);
   }
 
   /** Runs {@code reader}, and adds the queries that it makes of {@code tx} to this set. */
@@ -123,19 +65,19 @@ public final class ReadSet {
    * has no read set.
    */
   public static void addTo(Transaction tx, List<ReadKey> keys) {
-    ReadSet reads = access().swap(tx, null);
-    access().swap(tx, reads);
+    ReadSet reads = swap(tx, null);
+    swap(tx, reads);
     if (reads != null) {
       keys.forEach(reads::add);
     }
   }
 
   private static <T> T with(Transaction tx, @Nullable ReadSet reads, Supplier<T> reader) {
-    ReadSet former = access().swap(tx, reads);
+    ReadSet former = swap(tx, reads);
     try {
       return reader.get();
     } finally {
-      access().swap(tx, former);
+      swap(tx, former);
     }
   }
 
@@ -146,5 +88,13 @@ public final class ReadSet {
   /** Returns the queries that have been recorded so far, in the order of their first use. */
   public synchronized List<ReadKey> keys() {
     return List.copyOf(keys);
+  }
+
+  /** Makes a transaction record its queries in a set, or in none, and returns its previous set. */
+  private static @Nullable ReadSet swap(Transaction tx, @Nullable ReadSet reads) {
+    StoreTransaction whole = (StoreTransaction) Confinement.whole(tx);
+    ReadSet former = whole.reads();
+    whole.recordInto(reads);
+    return former;
   }
 }

@@ -32,11 +32,11 @@ public final class ReceiptKinds {
 
   /** Returns the number of users' request ids in all scopes, without recording the read. */
   public static int requestIds(State state) {
-    return ReadSet.access().requestIds(state);
+    return StateReader.of(state).objectTables().records().receipts().requestIds();
   }
 
   /** Returns the number of request ids in each scope that has any, without recording the read. */
   public static Map<String, Integer> requestIdsByScope(State state) {
-    return ReadSet.access().requestIdsByScope(state);
+    return StateReader.of(state).objectTables().records().receipts().requestIdsByScope();
   }
 }

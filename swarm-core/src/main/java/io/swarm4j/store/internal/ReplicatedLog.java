@@ -1,6 +1,5 @@
 package io.swarm4j.store.internal;
 
-import io.swarm4j.model.Internal;
 import java.util.List;
 
 /**
@@ -8,7 +7,6 @@ import java.util.List;
  *
  * @since 0.2.0
  */
-@Internal
 public interface ReplicatedLog extends Log {
 
   /** Returns all managers and their status, as far as this manager knows. The log must be open. */

@@ -1,6 +1,5 @@
 package io.swarm4j.store.internal;
 
-import io.swarm4j.model.Internal;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Time;
 import java.nio.file.Path;
@@ -14,7 +13,6 @@ import java.util.function.BiPredicate;
  *
  * @since 0.2.0
  */
-@Internal
 public interface ReplicatedLogs {
 
   /** Returns whether a swarm's data directory contains replicated logs. */

@@ -1,7 +1,6 @@
 package io.swarm4j.store.internal;
 
 import io.swarm4j.model.Id;
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.View;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @since 0.2.0
  */
-@Internal
 public final class Rewind {
   private final View startState;
   private final View seen;

@@ -24,17 +24,17 @@ public final class ServiceIndex {
 
   /** Returns the sum of the demands of all services. */
   public static Demand demand(State state) {
-    return ReadSet.access().demand(state);
+    return StateReader.of(state).serviceTable().demand();
   }
 
   /** Returns the size of all secrets and configs, and of the records of the state's scope. */
   public static long dataBytes(State state) {
-    return ReadSet.access().payloadBytes(state) + state.recordBytes();
+    return StateReader.of(state).serviceTable().payloadBytes() + state.recordBytes();
   }
 
   /** Returns the number of objects of a kind other than tasks, in all scopes. */
   public static int count(State state, StoredKind kind) {
-    return ReadSet.access().count(state, kind);
+    return StateReader.of(state).objectTables().table(kind).size();
   }
 
   /**
@@ -64,7 +64,11 @@ public final class ServiceIndex {
       State state, StoreObject used, StoredKind kind, String... names) {
     Set<ServiceId> ids = new TreeSet<>();
     Stream.concat(Stream.of(names), Stream.of(used.id().toString()))
-        .forEach(name -> ReadSet.access().users(state, used.scope(), kind, name).forEach(ids::add));
+        .forEach(name ->
+            StateReader.of(state)
+                .serviceTable()
+                .usersOf(used.scope(), kind, name)
+                .forEach(ids::add));
     return ids.stream().flatMap(id -> Stream.ofNullable(state.service(id))).toList();
   }
 }

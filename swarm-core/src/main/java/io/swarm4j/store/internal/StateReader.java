@@ -25,6 +25,7 @@ import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.State;
 import io.swarm4j.store.internal.ReadKey.Query;
+import io.swarm4j.store.internal.queue.RequestTable;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class has no state of its own, and is as thread-safe as the subclass that supplies the
  * tables.
  */
-abstract class StateReader implements State {
-  static {
-    ReadSet.grant(new ReadSetAccess());
-  }
+public abstract class StateReader implements State {
 
   /**
    * Returns the set in which the getters record their queries, or null if queries are not recorded.
@@ -316,5 +314,15 @@ abstract class StateReader implements State {
 
   private boolean hides(ServiceId service) {
     return hides() && service(service) == null;
+  }
+
+  /** Returns the reader behind a state. Every view and transaction of the store is one. */
+  static StateReader of(State state) {
+    return (StateReader) state;
+  }
+
+  /** Returns the requests of the jobs of a scope. */
+  public static RequestTable requests(State state, String scope) {
+    return of(state).objectTables().records().requestsOf(scope);
   }
 }

@@ -1,6 +1,5 @@
 package io.swarm4j.store.internal;
 
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
@@ -36,7 +35,6 @@ import org.slf4j.LoggerFactory;
  * it never waits for the disk or the network. In exchange, all uncommitted transactions are
  * discarded when one proposal fails or leadership is lost.
  */
-@Internal
 public final class Store implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Store.class);
   private static final String OUTCOME_UNKNOWN =

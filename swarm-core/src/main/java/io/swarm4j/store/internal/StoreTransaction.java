@@ -5,7 +5,6 @@ import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterId;
 import io.swarm4j.model.Config;
 import io.swarm4j.model.Id;
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
@@ -49,7 +48,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class is not thread-safe. The store uses it on the manager's loop.
  */
-@Internal
 public final class StoreTransaction extends StateReader implements Transaction {
   /**
    * The size in bytes at which {@link #isFull} returns true. Two sizes are compared with this

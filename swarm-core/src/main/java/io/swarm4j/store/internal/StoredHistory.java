@@ -1,6 +1,5 @@
 package io.swarm4j.store.internal;
 
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.Scope;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.history.Chronicle;
@@ -13,7 +12,6 @@ import java.util.List;
  *
  * @since 0.2.0
  */
-@Internal
 public final class StoredHistory {
   private StoredHistory() {}
 

@@ -145,6 +145,6 @@ public enum StoredKind {
    * behind those that {@code Swarm.usage} reports.
    */
   public static List<UsageAccount> usageAccounts(State state) {
-    return ReadSet.access().list(state, USAGE).stream().map(UsageAccount.class::cast).toList();
+    return StateReader.of(state).list(USAGE).stream().map(UsageAccount.class::cast).toList();
   }
 }

@@ -3,7 +3,6 @@ package io.swarm4j.store.internal;
 import io.swarm4j.model.Config;
 import io.swarm4j.model.ConfigId;
 import io.swarm4j.model.Id;
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.Secret;
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * Resolves references to secrets and configs. A reference is an {@code id}, a {@code name} (which
  * means the latest version), or {@code name@version}.
  */
-@Internal
 public final class VersionedNames {
   private VersionedNames() {}
 

@@ -4,7 +4,6 @@ import io.swarm4j.SimulatedSwarm;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.sim.InjectedFault;
 import io.swarm4j.sim.SimulatedCluster;
-import io.swarm4j.sim.SimulatedEngine;
 import io.swarm4j.sim.SimulationOptions;
 import io.swarm4j.sim.Users;
 import java.lang.management.ManagementFactory;
@@ -38,8 +37,7 @@ final class SimBench {
 
   private static void aDay(int hours) {
     try (SimulatedCluster cluster =
-        SimulatedCluster.start(
-            SimulationOptions.of(new SimulatedEngine()).managers(3).workers(97).build())) {
+        SimulatedCluster.start(SimulationOptions.builder().managers(3).workers(97).build())) {
       for (int i = 0; i < 10; i++) {
         Users.create(cluster, ServiceSpec.of("web" + i, "nginx").withReplicas(100));
       }
@@ -116,7 +114,7 @@ final class SimBench {
     int tasks = 10 * nodes;
     try (SimulatedCluster cluster =
         SimulatedCluster.start(
-            SimulationOptions.of(new SimulatedEngine())
+            SimulationOptions.builder()
                 .managers(3)
                 .workers(nodes - 3)
                 .fullEntrySize(4_096)

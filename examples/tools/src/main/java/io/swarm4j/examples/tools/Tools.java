@@ -25,6 +25,7 @@ import picocli.CommandLine.Command;
       ContainerFaultsCommand.class,
       SoakCommand.class,
       CompareCommand.class,
+      Simulate.class,
       CommandLine.HelpCommand.class
     })
 public final class Tools {

@@ -7,9 +7,7 @@
  * io.swarm4j.agent.internal.protocol.ToTask} and {@link io.swarm4j.agent.internal.protocol.FromTask} define the
  * streams within a session.
  */
-@Internal
 @NullMarked
 package io.swarm4j.agent.internal.protocol;
 
-import io.swarm4j.model.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,5 @@
 package io.swarm4j.store.internal.collections;
 
-import io.swarm4j.model.Internal;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  *     hashCode} by value
  * @param <V> the value type; replacing a value with the same instance leaves the map unchanged
  */
-@Internal
 public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
   private static final int WIDTH = 2;
   private static final PersistentMap<Object, Object> EMPTY = new PersistentMap<>(HashTrie.EMPTY, 0);

@@ -1,6 +1,5 @@
 package io.swarm4j.store.internal.collections;
 
-import io.swarm4j.model.Internal;
 import java.util.Iterator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param <E> the element type, which must be immutable and implement {@code equals} and {@code
  *     hashCode} by value
  */
-@Internal
 public final class PersistentSet<E> implements Iterable<E> {
   private static final int WIDTH = 1;
   private static final PersistentSet<Object> EMPTY = new PersistentSet<>(HashTrie.EMPTY, 0);

@@ -1,6 +1,5 @@
 package io.swarm4j.store.internal.file;
 
-import io.swarm4j.model.Internal;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.StoredHistory;
 import java.io.IOException;
@@ -13,7 +12,6 @@ import org.slf4j.LoggerFactory;
  * Omits the change history from snapshots when the disk is nearly full, so that the remaining space
  * stays available for commits.
  */
-@Internal
 public final class HistoryRoom {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryRoom.class);
 

@@ -6,9 +6,7 @@
  * <p>Applications do not need this package, because {@code Swarm.Builder.dataDirectory} sets up the
  * log.
  */
-@Internal
 @NullMarked
 package io.swarm4j.store.internal.file;
 
-import io.swarm4j.model.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -3,8 +3,6 @@
  * io.swarm4j.store.internal.history.Chronicle}.
  */
 @NullMarked
-@Internal
 package io.swarm4j.store.internal.history;
 
-import io.swarm4j.model.Internal;
 import org.jspecify.annotations.NullMarked;

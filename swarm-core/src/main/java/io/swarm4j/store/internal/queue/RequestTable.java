@@ -8,9 +8,9 @@ import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
-import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.store.internal.RecordFormat;
 import io.swarm4j.store.internal.RecordKind;
+import io.swarm4j.store.internal.StateReader;
 import io.swarm4j.store.internal.collections.PersistentMap;
 import java.util.Locale;
 import java.util.Objects;
@@ -30,7 +30,7 @@ public record RequestTable(PersistentMap<String, RequestQueue> queues, int count
 
   /** Returns the requests of a scope. The read is not recorded for conflict detection. */
   public static RequestTable of(State state, String scope) {
-    return ReadSet.access().requests(state, scope);
+    return StateReader.requests(state, scope);
   }
 
   public static RequestQueue queueOf(State state, Service job) {

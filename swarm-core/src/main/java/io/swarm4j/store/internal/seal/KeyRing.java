@@ -1,6 +1,5 @@
 package io.swarm4j.store.internal.seal;
 
-import io.swarm4j.model.Internal;
 import io.swarm4j.store.internal.CorruptDataException;
 import io.swarm4j.time.Chance;
 import java.nio.ByteBuffer;
@@ -17,7 +16,6 @@ import java.util.TreeMap;
  * <p>All managers have the same keys, because data that one manager encrypts is replicated to the
  * others.
  */
-@Internal
 public final class KeyRing {
   /** Length of a key, in bytes. */
   static final int KEY_BYTES = 32;

@@ -1,6 +1,5 @@
 package io.swarm4j.store.internal.seal;
 
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.os.internal.FileErrors;
 import io.swarm4j.os.internal.SafeFile;
@@ -34,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  *    checksum  4 bytes, CRC32C of all preceding bytes, to distinguish damage from a wrong key
  * </pre>
  */
-@Internal
 public final class KeyVault {
   private static final String KEYS = "data-keys";
   private static final String KEY_OF_KEYS = "data-keys.key";

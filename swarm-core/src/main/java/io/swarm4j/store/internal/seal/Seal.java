@@ -1,6 +1,5 @@
 package io.swarm4j.store.internal.seal;
 
-import io.swarm4j.model.Internal;
 import io.swarm4j.store.internal.CorruptDataException;
 import io.swarm4j.store.internal.KeySource;
 import io.swarm4j.time.Chance;
@@ -34,7 +33,6 @@ import javax.crypto.spec.SecretKeySpec;
  * 29 ciphertext and authentication tag
  * </pre>
  */
-@Internal
 public final class Seal {
   private static final byte VERSION = 1;
   private static final int SALT_BYTES = 16;

@@ -1,6 +1,5 @@
 package io.swarm4j.store.internal.seal;
 
-import io.swarm4j.model.Internal;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.store.View;
@@ -40,7 +39,6 @@ import java.util.Queue;
  *            length.
  * </pre>
  */
-@Internal
 public final class SealedState {
   private static final long MAGIC = 0x53574D344A534E31L; // The ASCII bytes of "SWM4JSN1".
   private static final int BLOCK = 256 << 10;

@@ -4,9 +4,7 @@
  *
  * <p>Start reading at {@link io.swarm4j.network.internal.allocator.Allocator}.
  */
-@Internal
 @NullMarked
 package io.swarm4j.network.internal.allocator;
 
-import io.swarm4j.model.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -10,9 +10,7 @@
  * of these classes uses a socket. Netty provides the event loop and the TCP connections. UDP
  * bypasses Netty's channels and DNS codec, which allocate about a dozen objects per query.
  */
-@Internal
 @NullMarked
 package io.swarm4j.network.internal.dns;
 
-import io.swarm4j.model.Internal;
 import org.jspecify.annotations.NullMarked;

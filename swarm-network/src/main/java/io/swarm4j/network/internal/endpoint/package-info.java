@@ -4,9 +4,7 @@
  *
  * <p>Start reading at {@link io.swarm4j.network.internal.endpoint.EndpointTable}.
  */
-@Internal
 @NullMarked
 package io.swarm4j.network.internal.endpoint;
 
-import io.swarm4j.model.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -18,9 +18,7 @@
  *
  * <p>Applications do not need this package, because a swarm sets up its data plane automatically.
  */
-@Internal
 @NullMarked
 package io.swarm4j.network.internal.lb;
 
-import io.swarm4j.model.Internal;
 import org.jspecify.annotations.NullMarked;

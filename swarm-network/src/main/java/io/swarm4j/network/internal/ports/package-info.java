@@ -3,9 +3,7 @@
  *
  * <p>Start reading at {@link io.swarm4j.network.internal.ports.PortAllocator}.
  */
-@Internal
 @NullMarked
 package io.swarm4j.network.internal.ports;
 
-import io.swarm4j.model.Internal;
 import org.jspecify.annotations.NullMarked;

@@ -4,9 +4,7 @@
  * <p>Start with {@link io.swarm4j.engine.internal.json.ServiceSpecJson} for a typical conversion, and with
  * {@link io.swarm4j.engine.internal.json.Fields} for the parsing of requests.
  */
-@Internal
 @NullMarked
 package io.swarm4j.engine.internal.json;
 
-import io.swarm4j.model.Internal;
 import org.jspecify.annotations.NullMarked;
