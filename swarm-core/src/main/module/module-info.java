@@ -1,6 +1,6 @@
 /**
- * The core of Swarm4J, which contains the data model, the state store, the manager and agent logic,
- * and the simulator.
+ * The core of Swarm4J, which contains the data model, the state store, and the logic of managers
+ * and agents.
  */
 module io.swarm4j.core {
   requires java.management;

@@ -1,4 +1,7 @@
-/** Runs a swarm embedded in the application's JVM. The entry point is {@link io.swarm4j.Swarm}. */
+/**
+ * Runs a swarm embedded in the application's JVM, or simulates one on virtual time. The entry point
+ * is {@link io.swarm4j.Swarm}.
+ */
 module io.swarm4j {
   requires transitive io.swarm4j.core;
   requires transitive io.swarm4j.network;

@@ -1,6 +1,6 @@
 /**
- * Provides the types that admit and authenticate nodes: join tokens, node identities, trusted
- * roots, and the interface of a certificate authority.
+ * Provides the types that admit and authenticate nodes: join tokens, node identities, and the
+ * interface of a certificate authority.
  *
  * <p>Nodes use these types internally, so an application that embeds a swarm does not usually need
  * them. Start with {@link io.swarm4j.security.JoinToken} and {@link

@@ -1,5 +1,5 @@
 /**
- * The types with which an application reads the logs of tasks, and restricts the commands in them.
+ * The types with which an application reads the logs of tasks, and restricts access to tasks.
  *
  * <p>Start with {@link io.swarm4j.stream.LogQuery} and {@link io.swarm4j.stream.AccessPolicy}.
  */

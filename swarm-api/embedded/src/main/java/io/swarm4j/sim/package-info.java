@@ -3,9 +3,8 @@
  * tasks and network. It injects faults, checks invariants, and reproduces any run from its seed.
  *
  * <p>Tests start with {@code SimulatedSwarm} or {@code @SwarmTest}, and describe the behavior of
- * their tasks with {@link io.swarm4j.sim.SimulatedImage}. {@link io.swarm4j.sim.Simulation} runs
- * complete randomized scenarios. To understand the simulator itself, read {@link
- * io.swarm4j.sim.SimulatedCluster} first.
+ * their tasks with {@link io.swarm4j.sim.SimulatedImage}. To understand the simulator itself, read
+ * {@link io.swarm4j.sim.SimulatedCluster} first.
  */
 @Experimental
 @NullMarked

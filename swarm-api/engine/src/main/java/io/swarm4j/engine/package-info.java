@@ -3,8 +3,8 @@
  * and other Docker clients can manage the swarm.
  *
  * <p>Start with {@link io.swarm4j.engine.EngineApi}. {@link io.swarm4j.engine.ClientCertificates}
- * issues certificates to its clients, and {@link io.swarm4j.engine.internal.monitor.MonitorApi} serves a read-only
- * port for monitoring.
+ * issues certificates to its clients, and {@link io.swarm4j.engine.LivePage} serves a read-only
+ * page that shows the swarm.
  */
 @NullMarked
 package io.swarm4j.engine;

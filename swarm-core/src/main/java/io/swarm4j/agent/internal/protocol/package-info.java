@@ -2,10 +2,8 @@
  * The messages that agents and managers exchange. The same objects are passed in memory within a
  * JVM and serialized between processes.
  *
- * <p>Start with {@link io.swarm4j.agent.internal.protocol.ToManager} and {@link
- * io.swarm4j.agent.internal.protocol.ToNode}, which define a node's session. {@link
- * io.swarm4j.agent.internal.protocol.ToTask} and {@link io.swarm4j.agent.internal.protocol.FromTask} define the
- * streams within a session.
+ * <p>Start with {@link ToManager} and {@link ToNode}, which define a node's session. {@link ToTask}
+ * and {@link FromTask} define the streams within a session.
  */
 @NullMarked
 package io.swarm4j.agent.internal.protocol;

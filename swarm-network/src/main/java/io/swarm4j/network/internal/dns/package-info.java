@@ -1,9 +1,8 @@
 /**
  * Service discovery, which resolves the names of services and tasks to addresses.
  *
- * <p>Start reading at {@link io.swarm4j.network.internal.dns.Discovery}, which answers lookups from the
- * swarm's state. Tasks in this JVM call it directly, and {@link io.swarm4j.network.internal.dns.DnsServer}
- * serves its answers over the network.
+ * <p>Start reading at {@link Discovery}, which answers lookups from the swarm's state. Tasks in
+ * this JVM call it directly, and {@link DnsServer} serves its answers over the network.
  *
  * <p>Within the server, {@code DnsQuery} parses a message, {@code Zone} builds an {@code Answer}
  * from the result of the lookup, and {@code Responder} caches answers and writes the replies. None

@@ -1,11 +1,10 @@
 /**
- * Layer-4 load balancing in user space. Start reading at {@link io.swarm4j.network.internal.lb.Balancer},
- * which accepts TCP connections and UDP flows on any number of addresses, and relays each of them
- * to one backend.
+ * Layer-4 load balancing in user space. Start reading at {@link Balancer}, which accepts TCP
+ * connections and UDP flows on any number of addresses, and relays each of them to one backend.
  *
  * <p>The package knows nothing about services and tasks. It receives a complete {@link
- * io.swarm4j.network.internal.lb.BalancerConfig} with a revision, and reports when that revision is in
- * effect. From then on, no new connection reaches a backend that is not in the configuration.
+ * BalancerConfig} with a revision, and reports when that revision is in effect. From then on, no
+ * new connection reaches a backend that is not in the configuration.
  *
  * <p>Each {@code ProxyLoop} is one thread with one selector, and a connection stays on the loop
  * that accepted it. A {@code Listener} is one bound socket that is registered with all loops. It
