@@ -69,6 +69,10 @@
     <jna.version>5.19.1</jna.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <postgresql.version>42.7.15</postgresql.version>
+    <!--
+      The starter's tests run on Spring Boot 3.5, because Spring 7's support for tests needs JUnit 6. The classes for Spring Boot 4
+      are compiled against that version, and the fixture spring-boot-4 tests it. spring-web and JAX-RS match Spring Boot 3.5.
+    -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot4.version>4.2.1</spring-boot4.version>
     <spring-web.version>6.2.19</spring-web.version>
@@ -82,12 +86,14 @@
     <jmh.version>1.37</jmh.version>
     <jol.version>0.17</jol.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <!-- swarm-junit supports JUnit 5 and 6, so it is compiled against the older one. -->
     <junit.version>5.14.5</junit.version>
     <logback.version>1.6.10</logback.version>
     <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
     <ratis.version>3.3.1</ratis.version>
+    <!-- This must be the version that Ratis declares. -->
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <record-builder.version>53</record-builder.version>
     <slf4j.version>2.0.20</slf4j.version>

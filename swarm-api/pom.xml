@@ -244,6 +244,14 @@
                   -->
                   <exclude>@java.lang.Deprecated</exclude>
                   <exclude>io.swarm4j.network.ipam.SubnetAllocator#taken()</exclude>
+                  <!-- These members were for the implementation, and showed its types. -->
+                  <exclude>io.swarm4j.docker.KernelDocker#in(*,*,*,*)</exclude>
+                  <exclude>io.swarm4j.sim.SimulatedCluster#anyManager()</exclude>
+                  <exclude>io.swarm4j.sim.SimulatedCluster#leader()</exclude>
+                  <exclude>io.swarm4j.sim.SimulationOptions#of(*)</exclude>
+                  <exclude>io.swarm4j.store.ChangeFeed</exclude>
+                  <exclude>io.swarm4j.store.View#after(*)</exclude>
+                  <exclude>io.swarm4j.model.Internal</exclude>
                   <!-- These queries remain, but have lost their default implementations. -->
                   <exclude>io.swarm4j.store.State#object(*)</exclude>
                   <exclude>io.swarm4j.store.State#record(*)</exclude>

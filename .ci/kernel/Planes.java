@@ -99,7 +99,14 @@ public final class Planes {
         new PublishedPort(null, Protocol.TCP, 8080, List.of(new Target(Ip.v4(10, 0, 1, 2), 80)));
     Isolation tenant =
         new Isolation(
-            List.of(4097), List.of(peer), List.of(), List.of(), List.of(), List.of(), Map.of(), KernelConfig.Egress.OPEN);
+            List.of(4097),
+            List.of(peer),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            Map.of(),
+            KernelConfig.Egress.OPEN);
     return new KernelConfig(
         newestKey, overlays, List.of(port), Set.of(), List.of(), keys, 0, Set.of(), tenant);
   }

@@ -20,10 +20,10 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.os.internal.SafeFile;
 import io.swarm4j.process.ProcessRuntime;
 import io.swarm4j.sim.FaultScript;
 import io.swarm4j.sim.InjectedFault;
-import io.swarm4j.os.internal.SafeFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -164,9 +164,8 @@ public class WindowsTest {
   void theUnixSocketOfAnEngineSaysWhatToUseInstead() {
     assertRefused(
         Swarm.builder()
-            .runtime(
-                (node, time, loop) ->
-                    DockerRuntime.builder(time, "test").engine(missingEngine()).build()),
+            .runtime((node, time, loop) ->
+                DockerRuntime.builder(time, "test").engine(missingEngine()).build()),
         "use its tcp:// address on Windows");
   }
 

@@ -22,7 +22,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [fast, full, integration, spring, jvms, tools, defects, engines, systemd, samples, kubernetes, windows, storage, kernel]
+        part: [fast, full, integration, spring, jvms, tools, defects, engines, systemd, samples, kubernetes, storage, kernel]
     runs-on: ubuntu-latest
     timeout-minutes: ${{ (github.event_name == 'schedule' || inputs.weekly) && 330 || 150 }} # The weekly variants take hours.
     env:

@@ -45,6 +45,6 @@ class OrderDefectsTest extends DefectsContract {
                 "aWatchReportsTheSameRemovalsForABurstAsForSingleCalls"),
             List.of(
                 named("a batch hides a removal (082ec3542)", 1)
-                    .edit("internal.records.CommitBatch", "earlier.addAll(own);", ""))));
+                    .edit("internal.host.CommitBatch", "earlier.addAll(own);", ""))));
   }
 }

@@ -31,17 +31,25 @@ class DocumentedClassesTest {
         "guarantees"
       })
   void thePageNamesClassesThatExist(String page) throws IOException {
-    assertEachIsOneFile(Files.readString(ROOT.resolve("docs/" + page + ".md")));
+    assertEachIsOneFile(Files.readString(ROOT.resolve("docs/" + page + ".md")), sources());
   }
 
   @Test
   void theChecklistForANewFieldNamesClassesThatExist() throws IOException {
-    assertEachIsOneFile(section("changing-code", "Add a field"));
+    assertEachIsOneFile(section("changing-code", "Add a field"), sources());
   }
 
   @Test
   void theChecksOfTheGuaranteesNameClassesThatExist() throws IOException {
-    assertEachIsOneFile(section("tests", "What checks each guarantee"));
+    List<Path> sources = sources();
+    // The simulator's scenarios check many guarantees, although they are no test classes.
+    for (Path scenario :
+        filesBelow(ROOT.resolve("swarm-api/embedded/src/test/java/io/swarm4j/sim"), ".java")) {
+      if (sources.stream().noneMatch(known -> known.endsWith(scenario.getFileName()))) {
+        sources.add(scenario);
+      }
+    }
+    assertEachIsOneFile(section("tests", "What checks each guarantee"), sources);
   }
 
   private static String section(String page, String heading) throws IOException {
@@ -52,8 +60,7 @@ class DocumentedClassesTest {
         .orElseThrow();
   }
 
-  private static void assertEachIsOneFile(String text) throws IOException {
-    List<Path> sources = sources();
+  private static void assertEachIsOneFile(String text, List<Path> sources) {
     assertThat(CLASS.matcher(text).results().map(found -> found.group(1)).distinct())
         .isNotEmpty()
         .allSatisfy(name -> {

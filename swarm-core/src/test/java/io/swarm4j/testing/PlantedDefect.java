@@ -21,7 +21,7 @@ import javax.tools.ToolProvider;
  *
  * <pre>{@code
  * PlantedDefect.named("a torn entry prevents the start", 9)
- *     .edit("raft.OpenSegment", "&& !segment.isInterruptedWrite()", "");
+ *     .edit("raft.internal.OpenSegment", "&& !segment.isInterruptedWrite()", "");
  * }</pre>
  *
  * @param likelySeed the seed that is tried first, because it has found the defect before

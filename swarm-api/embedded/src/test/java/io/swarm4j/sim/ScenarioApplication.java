@@ -112,8 +112,10 @@ public final class ScenarioApplication implements AutoCloseable {
   }
 
   /**
-   * Returns a description of each invariant of the sample application that the state violates. See
-   * {@link SimulatedPlatform.Factory#problems}.
+   * Returns a description of each invariant of the sample application that the state violates.
+   *
+   * @param confirmed the ids of the requests that had succeeded before the view was taken
+   * @param atRest whether the application's controller has had time to finish its work
    */
   public static List<String> problems(View view, Set<String> confirmed, boolean atRest) {
     List<String> wrong = new ArrayList<>();

@@ -14,7 +14,7 @@ class VolumeDefectsTest extends DefectsContract {
   private static final List<PlantedDefect> IN_OPERATIONS =
       List.of(
           named("a task starts on a missing volume", 1)
-              .edit("agent.VolumeGate", "located.get(name) == Location.ABSENT", "false"),
+              .edit("agent.internal.VolumeGate", "located.get(name) == Location.ABSENT", "false"),
           named("a new slot ignores the record of its volume", 2)
               .edit(
                   "volume.internal.HomeSearch",
@@ -36,7 +36,7 @@ class VolumeDefectsTest extends DefectsContract {
                   "successors.size() == 1 && isAbandoned(tx, volume)",
                   "false"),
           named("a node takes a returned copy for a new volume", 44)
-              .edit("agent.VolumeGate", "located.get(name) == Location.LOCAL", "false"),
+              .edit("agent.internal.VolumeGate", "located.get(name) == Location.LOCAL", "false"),
           named("a rejoined machine gets a second record of a name", 38)
               .edit(
                   "volume.internal.UnrecordedVolumes",
@@ -54,7 +54,7 @@ class VolumeDefectsTest extends DefectsContract {
       List.of(
           named("a server starts beside its rival", 2)
               .edit(
-                  "orchestrator.ServerGate",
+                  "orchestrator.internal.ServerGate",
                   "boolean granted = rival == null &&",
                   "boolean granted ="),
           named("a server's claim ends when its node is down", 18)
@@ -68,9 +68,11 @@ class VolumeDefectsTest extends DefectsContract {
                   "String site = data.shared() ? \"\" :",
                   "String site ="),
           named("a server on a share ignores a node that is silent after a restore", 24)
-              .edit("orchestrator.ServerGate", "claim.unreportedNode(tx) != null", "false"),
+              .edit(
+                  "orchestrator.internal.ServerGate", "claim.unreportedNode(tx) != null", "false"),
           named("a withdrawn writer is killed", 15)
-              .edit("agent.Agent", "run.graceWithin(MAX_WAIT_FOR_WRITER)", "Duration.ZERO"),
+              .edit(
+                  "agent.internal.Agent", "run.graceWithin(MAX_WAIT_FOR_WRITER)", "Duration.ZERO"),
           named("the doctor overlooks a waiting replica", 16)
               .edit(
                   "volume.internal.VolumeFindings",
@@ -84,7 +86,7 @@ class VolumeDefectsTest extends DefectsContract {
                   "volume.internal.HomeSearch",
                   "if (former.isEmpty() && reserved",
                   "former.clear(); if (former.isEmpty() && reserved")
-              .edit("agent.VolumeGate", "located.get(name) == Location.LOCAL", "false"),
+              .edit("agent.internal.VolumeGate", "located.get(name) == Location.LOCAL", "false"),
           named("a service resumes in an outdated slot", 215)
               .edit("volume.internal.LastSlots", ": List.copyOf(stop.slots())", ": List.of()"),
           named("a service resumes in a slot that is being removed", 91000052)
@@ -94,20 +96,23 @@ class VolumeDefectsTest extends DefectsContract {
                   "slots.last() == 1"),
           named("a scale-down keeps the youngest data", 20)
               .edit(
-                  "orchestrator.ReplicatedServices",
+                  "orchestrator.internal.ReplicatedServices",
                   "used.sort(Comparator.comparing(slot -> slot.dataSince));",
                   ""),
           named("the doctor overlooks a missing volume", 4)
               .edit("volume.internal.VolumeFindings", "case Reason.AwaitingVolume _ -> true;", ""),
           named("a task waits for a volume that has returned", 2)
-              .edit("agent.VolumeGate", "overdue |= asking; checkAfresh();", "check();")
-              .edit("agent.VolumeGate", "located = Map.of(); // A volume may", "// A volume may"));
+              .edit("agent.internal.VolumeGate", "overdue |= asking; checkAfresh();", "check();")
+              .edit(
+                  "agent.internal.VolumeGate",
+                  "located = Map.of(); // A volume may",
+                  "// A volume may"));
 
   private static final List<PlantedDefect> IN_RESTORES =
       List.of(
           named("a task starts before a restore is confirmed", 2)
               .edit("volume.internal.HomeSearch", "LostRevisions.of(state).unconfirmed()", "false")
-              .edit("orchestrator.ServerGate", "&& !unconfirmed", ""),
+              .edit("orchestrator.internal.ServerGate", "&& !unconfirmed", ""),
           named("the check of a restore omits further copies", 7)
               .edit(
                   "volume.internal.VolumeFindings",

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(OS.LINUX)
 class AgentDefectsTest extends DefectsContract {
   private static Findings of(String type, String method, PlantedDefect defect) {
-    return new Findings(DefectSearch.test("io.swarm4j.agent." + type, method), List.of(defect));
+    return new Findings(
+        DefectSearch.test("io.swarm4j.agent.internal." + type, method), List.of(defect));
   }
 
   @Override
@@ -26,9 +27,12 @@ class AgentDefectsTest extends DefectsContract {
             "BusyLeaderTest",
             "aNodeWithLocalDataSearchesForTheLeaderIfTheSwarmHasAFailoverTime",
             named("a node with a volume waits for a silent manager (eb0f7d099)", 1)
-                .edit("agent.ManagerConnection", "&& listener.keepsLocalData()", "&& false")),
+                .edit(
+                    "agent.internal.ManagerConnection",
+                    "&& listener.keepsLocalData()",
+                    "&& false")),
         of(
-            "internal.MountedSharesTest",
+            "MountedSharesTest",
             "folderCountsAsLocalIfTheMountsCannotBeRead",
             named("a volume gets no home if the mounts are unreadable (74d4f735e)", 1)
                 .edit(
@@ -36,7 +40,7 @@ class AgentDefectsTest extends DefectsContract {
                     "return !SHARED_TYPE.matcher(type).matches()",
                     "return !type.isEmpty() && !SHARED_TYPE.matcher(type).matches()")),
         of(
-            "internal.GuardBesideHangingProcessTest",
+            "GuardBesideHangingProcessTest",
             "taskIsKilledAlthoughTheEnvironmentOfAnotherProcessCannotBeRead",
             named("a hanging process keeps a guard from killing a writer (da2c1af4b)", 1)
                 .edit(

@@ -14,7 +14,7 @@ import java.util.List;
 class LogDefectsTest extends DefectsContract {
   private static final String REQUESTS = "raft.internal.ratis.LeaderRequests";
   private static final String APPENDS = "raft.internal.ratis.AppendRequests";
-  private static final String MACHINE = "raft.ReplicaStateMachine";
+  private static final String MACHINE = "raft.internal.ReplicaStateMachine";
 
   private static final List<PlantedDefect> OF_A_FOLLOWER =
       List.of(
@@ -30,7 +30,7 @@ class LogDefectsTest extends DefectsContract {
                   "member.logFailed(failed); } finally { applying.unlock(); }",
                   "member.logFailed(failed); }"),
           named("a crash during a truncation prevents the start (d8a83e110)", 1)
-              .edit("raft.LogFiles", "!LogTruncation.beganAt(group, last + 1)", "true"),
+              .edit("raft.internal.LogFiles", "!LogTruncation.beganAt(group, last + 1)", "true"),
           named("the voters of a snapshot are forgotten (d8a83e110)", 1)
               .edit(REQUESTS, ".setIndex(last.getIndex()) .build();", ".build();"),
           named("the voters of a rejected snapshot are adopted (d8a83e110)", 2)
@@ -43,13 +43,16 @@ class LogDefectsTest extends DefectsContract {
           named("a repeated entry drops the later voters (ff7fdeabf)", 5)
               .edit(APPENDS, "member.getRaftConf().getLogEntryIndex() > last.getIndex()", "false"),
           named("a start keeps the conflicting log of 0.9.0 (d8a83e110)", 1)
-              .edit("raft.MetadataRepair", "if (!files.conflicting().isEmpty())", "if (false)"),
+              .edit(
+                  "raft.internal.MetadataRepair",
+                  "if (!files.conflicting().isEmpty())",
+                  "if (false)"),
           named("a snapshot without its key prevents the start (d8a83e110)", 1)
               .edit(MACHINE, "if (!hasOtherVoters() || !snapshots.isIntact())", "if (true)"),
           named("a key is deleted before its last entries (d8a83e110)", 14)
-              .edit("raft.KeyRotation", "&& lastAppliedKey == vault.ring().newest()", ""),
+              .edit("raft.internal.KeyRotation", "&& lastAppliedKey == vault.ring().newest()", ""),
           named("a snapshot whose key was deleted counts as damaged (d8a83e110)", 1)
-              .edit("raft.FetchedKeys", "throw new KeysUnavailableException(number);", ""),
+              .edit("raft.internal.FetchedKeys", "throw new KeysUnavailableException(number);", ""),
           named("a repeated entry is acknowledged before its sync", 2)
               .edit(
                   "raft.internal.ratis.DurableReplies",
@@ -61,13 +64,13 @@ class LogDefectsTest extends DefectsContract {
                   "write(file, next.getTerm(),",
                   "write(file, stored.getTerm(),"),
           named("a torn entry prevents the start", 1)
-              .edit("raft.OpenSegment", "&& !segment.isInterruptedWrite()", ""));
+              .edit("raft.internal.OpenSegment", "&& !segment.isInterruptedWrite()", ""));
 
   private static final List<PlantedDefect> OF_A_GROUP =
       List.of(
           named("writes are confirmed before their sync", 2)
               .edit(
-                  "raft.RatisSettings",
+                  "raft.internal.RatisSettings",
                   "RaftServerConfigKeys.Log.setPurgeGap(properties, 1);",
                   "RaftServerConfigKeys.Log.setPurgeGap(properties, 1);"
                       + "RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, true);"));

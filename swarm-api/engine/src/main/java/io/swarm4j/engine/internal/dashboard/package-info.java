@@ -3,9 +3,7 @@
  *
  * <p>Start with {@link io.swarm4j.engine.internal.dashboard.Dashboard}.
  */
-@Experimental
 @NullMarked
 package io.swarm4j.engine.internal.dashboard;
 
-import io.swarm4j.model.Experimental;
 import org.jspecify.annotations.NullMarked;

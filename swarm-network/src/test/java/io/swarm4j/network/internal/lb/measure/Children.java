@@ -1,4 +1,4 @@
-package io.swarm4j.network.lb.measure;
+package io.swarm4j.network.internal.lb.measure;
 
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.swarm4j.network.lb.measure;
+package io.swarm4j.network.internal.lb.measure;
 
 import io.swarm4j.network.internal.lb.Backend;
 import io.swarm4j.network.internal.lb.Balancer;

@@ -3,6 +3,6 @@
  * not run it.
  */
 @NullMarked
-package io.swarm4j.network.lb.measure;
+package io.swarm4j.network.internal.lb.measure;
 
 import org.jspecify.annotations.NullMarked;
