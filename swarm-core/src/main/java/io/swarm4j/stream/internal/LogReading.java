@@ -543,8 +543,8 @@ final class LogReading implements LogSubscription, HeapUse {
   }
 
   /**
-   * Returns whether a line with the given timestamp is at or after {@link #until}, and is therefore
-   * excluded.
+   * Returns whether a line with the given timestamp is at or after {@link LogQuery#until}, and is
+   * therefore excluded.
    */
   private boolean isOver(Instant at) {
     return query.until() != null && !at.isBefore(query.until());

@@ -83,7 +83,7 @@ final class BalancerReconciler {
     }
   }
 
-  /** Applies a partial request, as described at {@link PartialUpdates#replace}. */
+  /** Applies a partial request, as described at {@link Balancer#replace}. */
   void replace(List<Frontend> gone, BalancerConfig added, CompletableFuture<Applied> result) {
     if (running != null) {
       result.completeExceptionally(
