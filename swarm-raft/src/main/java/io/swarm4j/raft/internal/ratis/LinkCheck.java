@@ -1,9 +1,12 @@
 package io.swarm4j.raft.internal.ratis;
 
-import java.io.BufferedInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.constantpool.FieldRefEntry;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.PoolEntry;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.ArrayList;
@@ -16,19 +19,8 @@ import org.apache.ratis.RaftConfigKeys;
  * The references come from the class files, so there is no list that could become outdated.
  */
 final class LinkCheck {
-  private static final String MODULE =
-      LinkCheck.class.getPackageName().replace("internal.ratis", "");
+  private static final String MODULE = LinkCheck.class.getPackageName().replace("ratis", "");
   private static final String RATIS = RaftConfigKeys.class.getPackageName();
-
-  // The tags of the constant pool, from section 4.4 of the JVM specification.
-  private static final int TEXT = 1;
-  private static final int CLASS = 7;
-  private static final int FIELD = 9;
-  private static final int METHOD = 10;
-  private static final int INTERFACE_METHOD = 11;
-
-  /** An entry of a constant pool, which has either a text or up to two indexes of other entries. */
-  private record Constant(int tag, String text, int first, int second) {}
 
   private LinkCheck() {}
 
@@ -36,42 +28,39 @@ final class LinkCheck {
   static void run(ClassLoader loader) throws ReflectiveOperationException {
     List<String> classes = new ArrayList<>(List.of(MODULE + "RaftLog"));
     for (int i = 0; i < classes.size(); i++) {
-      List<Constant> pool = constants(classes.get(i), loader);
-      for (Constant constant : pool) {
-        if (constant.tag == CLASS) {
-          String name = className(constant, pool);
+      for (PoolEntry constant : constants(classes.get(i), loader)) {
+        if (constant instanceof ClassEntry type) {
+          String name = nameOf(type);
           if (name.startsWith(MODULE) && !classes.contains(name)) {
             classes.add(name);
           }
-        } else if (constant.tag == FIELD
-            || constant.tag == METHOD
-            || constant.tag == INTERFACE_METHOD) {
-          resolve(constant, pool, loader);
+        } else if (constant instanceof MemberRefEntry member) {
+          resolve(member, loader);
         }
       }
     }
   }
 
-  private static String className(Constant type, List<Constant> pool) {
-    return pool.get(type.first).text.replace('/', '.');
+  private static String nameOf(ClassEntry type) {
+    return type.asInternalName().replace('/', '.');
   }
 
-  private static void resolve(Constant member, List<Constant> pool, ClassLoader loader)
+  private static void resolve(MemberRefEntry member, ClassLoader loader)
       throws ReflectiveOperationException {
-    String className = className(pool.get(member.first), pool);
+    String className = nameOf(member.owner());
     // A reference to an inherited member of Ratis names the subclass in this module.
     if (!className.startsWith(RATIS) && !className.startsWith(MODULE)) {
       return;
     }
     Class<?> owner = loader.loadClass(className);
-    String name = pool.get(pool.get(member.second).first).text;
-    String descriptor = pool.get(pool.get(member.second).second).text;
+    String name = member.name().stringValue();
+    String descriptor = member.type().stringValue();
     MethodType type =
         MethodType.fromMethodDescriptorString(
-            member.tag == FIELD ? "()" + descriptor : descriptor, loader);
+            member instanceof FieldRefEntry ? "()" + descriptor : descriptor, loader);
     try {
       MethodHandles.Lookup lookup = MethodHandles.privateLookupIn(owner, MethodHandles.lookup());
-      if (member.tag == FIELD) {
+      if (member instanceof FieldRefEntry) {
         lookup.findGetter(owner, name, type.returnType());
       } else if (name.equals("<init>")) {
         lookup.findConstructor(owner, type);
@@ -83,33 +72,11 @@ final class LinkCheck {
     }
   }
 
-  private static List<Constant> constants(String className, ClassLoader loader) {
+  private static Iterable<PoolEntry> constants(String className, ClassLoader loader) {
     try (InputStream file = loader.getResourceAsStream(className.replace('.', '/') + ".class")) {
-      return file == null
-          ? List.of()
-          : constants(new DataInputStream(new BufferedInputStream(file)));
+      return file == null ? List.of() : ClassFile.of().parse(file.readAllBytes()).constantPool();
     } catch (IOException unreadable) {
       return List.of();
     }
-  }
-
-  private static List<Constant> constants(DataInputStream in) throws IOException {
-    in.skipNBytes(8); // The magic number and the version.
-    Constant other = new Constant(0, "", 0, 0);
-    List<Constant> pool = new ArrayList<>(List.of(other));
-    for (int size = in.readUnsignedShort(); pool.size() < size; ) {
-      int tag = in.readUnsignedByte();
-      switch (tag) {
-        case TEXT -> pool.add(new Constant(tag, in.readUTF(), 0, 0));
-        case CLASS, 8, 16, 19, 20 -> pool.add(new Constant(tag, "", in.readUnsignedShort(), 0));
-        case 15 -> pool.add(new Constant(tag, "", in.readUnsignedByte(), in.readUnsignedShort()));
-        case 5, 6 -> { // A long or a double takes two entries.
-          in.skipNBytes(8);
-          pool.addAll(List.of(other, other));
-        }
-        default -> pool.add(new Constant(tag, "", in.readUnsignedShort(), in.readUnsignedShort()));
-      }
-    }
-    return pool;
   }
 }
