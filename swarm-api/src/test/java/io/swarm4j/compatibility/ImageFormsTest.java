@@ -14,7 +14,7 @@ import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.StoredLogins;
 import io.swarm4j.docker.internal.image.EngineImages;
 import io.swarm4j.model.internal.ImageSupport;
-import io.swarm4j.time.VirtualTime;
+import io.swarm4j.time.RealTime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -50,7 +50,7 @@ class ImageFormsTest {
     engine = EngineConnection.open(address, Duration.ofSeconds(60));
     images =
         new EngineImages(
-            engine, new VirtualTime(1), PullPolicy.ALWAYS, image -> Optional.empty(), null, null);
+            engine, new RealTime(), PullPolicy.ALWAYS, image -> Optional.empty(), null, null);
   }
 
   @AfterAll
