@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A fault that a test can inject into a simulated swarm, such as a power loss or a network
  * partition. A fault has an action that begins it and an action that ends it. Creating a fault has
- * no effect until it is passed to a {@link FaultScript} or a {@link Plan}.
+ * no effect until it is passed to a {@link FaultScript}.
  *
  * <p>Machines are named m1, m2, … for managers and w1, w2, … for workers. A service can be named
  * without the prefix of its stack, and a slot as in {@code db.2}. A fault does nothing if its name
