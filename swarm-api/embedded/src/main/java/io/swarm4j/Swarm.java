@@ -554,9 +554,9 @@ public final class Swarm implements AutoCloseable {
         .faults()
         .orElseThrow(() ->
             new ConflictException(
-                "swarm "
+                "the swarm '"
                     + name()
-                    + " has no faults switched on; give the @SwarmTest a parameter of type Faults,"
+                    + "' has no faults switched on; give the @SwarmTest a parameter of type Faults,"
                     + " start the swarm with Swarm.builder().faults(true), or use the FaultScript of a simulated swarm"));
   }
 
