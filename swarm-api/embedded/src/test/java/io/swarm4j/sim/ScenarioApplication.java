@@ -69,7 +69,6 @@ public final class ScenarioApplication implements AutoCloseable {
    * within the maximum only if the commit detects that this list has changed, which is the behavior
    * under test.
    */
-  /** Requests a release of an app. Nothing is deployed if the platform has too many apps. */
   public CompletionStage<Long> deploy(String request, String app, int release) {
     return transact(
         request,

@@ -1,6 +1,6 @@
 /**
- * The stored form of the requests and calls that wait for a run of a job. Start with {@link
- * RequestQueue}.
+ * The stored requests and calls that wait for a run of a job, and the order in which they start.
+ * Start with {@link RequestQueue}.
  *
  * <p>This package is not part of the public API.
  */

@@ -41,7 +41,7 @@ class SharedReadsTest {
     Thread thread = Thread.ofPlatform().start(result);
     while (!(LockSupport.getBlocker(thread) instanceof ForkJoinPool.ManagedBlocker)
         || begun.get() == 0) {
-      Thread.yield();
+      Thread.onSpinWait();
     }
     return new Caller(thread, result);
   }
