@@ -250,8 +250,9 @@
                   <exclude>io.swarm4j.sim.SimulatedCluster#leader()</exclude>
                   <exclude>io.swarm4j.sim.SimulationOptions#of(*)</exclude>
                   <exclude>io.swarm4j.store.ChangeFeed</exclude>
-                  <exclude>io.swarm4j.store.View#after(*)</exclude>
                   <exclude>io.swarm4j.model.Internal</exclude>
+                  <!-- View has lost the method after, and its hidden superclass has moved. Its queries are those of State. -->
+                  <exclude>io.swarm4j.store.View</exclude>
                   <!-- These queries remain, but have lost their default implementations. -->
                   <exclude>io.swarm4j.store.State#object(*)</exclude>
                   <exclude>io.swarm4j.store.State#record(*)</exclude>
