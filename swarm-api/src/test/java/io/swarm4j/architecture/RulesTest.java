@@ -87,7 +87,7 @@ class RulesTest {
   void productionHoldsClassesOfAllModulesButNoTests() {
     assertThat(Modules.PRODUCTION.stream().map(c -> c.getPackageName()))
         .contains("io.swarm4j", "io.swarm4j.model", "io.swarm4j.raft", "io.swarm4j.scheduler")
-        .contains("io.swarm4j.network")
+        .contains("io.swarm4j.network.internal")
         .doesNotContain("io.swarm4j.architecture", "io.swarm4j.testing");
   }
 

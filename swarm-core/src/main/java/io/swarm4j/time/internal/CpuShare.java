@@ -1,4 +1,4 @@
-package io.swarm4j.os.internal;
+package io.swarm4j.time.internal;
 
 /**
  * Measures how much CPU time a thread of this JVM gets, so that a watch can tell a blocked thread
